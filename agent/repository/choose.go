@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/function-chroma/function-chroma/agent/restic"
+	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/catalog"
 )
 
@@ -28,21 +29,40 @@ func (r Repository) Choose(ctx context.Context, choice catalog.Choice) (Chosen, 
 
 // ChooseOwn chooses the backup for a new object. Each error except a catalog.NoBackupError is a doubt.
 func (r Repository) ChooseOwn(ctx context.Context, choice catalog.Choice) (Chosen, error) {
-	if restic.Password() == "" {
-		return Chosen{}, ErrNoPassword
-	}
-	all, listErr := r.List(ctx)
-	if listErr != nil {
-		if err := r.createIfAbsent(ctx, choice.Of, listErr); err != nil {
-			return Chosen{}, err
-		}
-		all, listErr = r.List(ctx)
-	}
-	if listErr != nil {
-		return Chosen{}, listErr
+	all, err := r.listOwn(ctx, choice.Of)
+	if err != nil {
+		return Chosen{}, err
 	}
 	chosen, err := all.ChooseOwn(choice)
 	return Chosen{Backup: chosen, Warnings: all.Warnings(chosen)}, err
+}
+
+// ChooseDescendant is ChooseOwn for an object with a source. Each error except catalog.ErrNewSource is a doubt.
+func (r Repository) ChooseDescendant(
+	ctx context.Context, choice catalog.Choice, from arguments.Origin,
+) (Chosen, error) {
+	all, err := r.listOwn(ctx, choice.Of)
+	if err != nil {
+		return Chosen{}, fmt.Errorf("cannot tell whether spec.backup has newer data than spec.storage.source: %w", err)
+	}
+	const note = "This backup continues the data of spec.storage.source, so you can remove that field."
+	chosen, err := all.ChooseDescendant(choice, from)
+	return Chosen{Backup: chosen, Warnings: append(all.Warnings(chosen), note)}, err
+}
+
+// listOwn lists the repository of a new object, which may not exist yet.
+func (r Repository) listOwn(ctx context.Context, of string) (catalog.Catalog, error) {
+	if restic.Password() == "" {
+		return catalog.Catalog{}, ErrNoPassword
+	}
+	all, listErr := r.List(ctx)
+	if listErr == nil {
+		return all, nil
+	}
+	if err := r.createIfAbsent(ctx, of, listErr); err != nil {
+		return catalog.Catalog{}, err
+	}
+	return r.List(ctx)
 }
 
 // createIfAbsent proves that a repository which does not open has never existed. restic says the same about a missing

@@ -898,7 +898,8 @@ spec:
                   restoreOnCreate:
                     description: |-
                       RestoreOnCreate lets a new object without data restore the latest backup with its namespace and name. It starts empty only if the
-                      repository has none, and waits while that is unknown. It changes no existing data, and spec.storage.source comes first.
+                      repository has none, and waits while that is unknown. It changes no existing data. spec.storage.source comes first,
+                      unless that backup descends from it.
                     type: boolean
                   schedule:
                     description: Schedule in the format of cron, like "0 3 * * *"
@@ -6051,7 +6052,7 @@ spec:
                   source:
                     description: |-
                       Source fills the first volume from a backup before the server starts. It is ignored if the volume has data. Only its
-                      serviceAccountName and podMetadata can change.
+                      serviceAccountName and podMetadata can change. You can remove it after the restore.
                     properties:
                       backup:
                         description: Backup to restore.
@@ -6260,15 +6261,15 @@ spec:
                   message: 'source cannot change, because a backup is only restored
                     into a new volume: create another Chroma'
                   reason: FieldValueForbidden
-                  rule: has(self.source) == has(oldSelf.source) && (!has(self.source)
-                    || self.source.backup.of == oldSelf.source.backup.of && self.source.backup.snapshot
-                    == oldSelf.source.backup.snapshot && self.source.backup.repositorySecret.name
+                  rule: '!has(self.source) || has(oldSelf.source) && (self.source.backup.of
+                    == oldSelf.source.backup.of && self.source.backup.snapshot ==
+                    oldSelf.source.backup.snapshot && self.source.backup.repositorySecret.name
                     == oldSelf.source.backup.repositorySecret.name && has(self.source.backup.before)
                     == has(oldSelf.source.backup.before) && (!has(self.source.backup.before)
                     || self.source.backup.before == oldSelf.source.backup.before)
                     && has(self.source.backup.at) == has(oldSelf.source.backup.at)
                     && (!has(self.source.backup.at) || self.source.backup.at == oldSelf.source.backup.at
-                    || timestamp(self.source.backup.at) == timestamp(oldSelf.source.backup.at)))
+                    || timestamp(self.source.backup.at) == timestamp(oldSelf.source.backup.at)))'
               telemetry:
                 description: Telemetry sends traces and metrics of the server to a
                   collector for OpenTelemetry.
@@ -6439,8 +6440,9 @@ spec:
                     format: int64
                     type: integer
                   confirmedLoss:
-                    description: ConfirmedLoss is the ID of the earlier backup whose
-                      loss a user has confirmed with this backup.
+                    description: |-
+                      ConfirmedLoss is the ID of the earlier backup whose loss a user has confirmed with this backup. In a list, it
+                      marks the first backup of a replaced volume.
                     type: string
                   continues:
                     description: Continues is the ID of a full backup. This backup
@@ -6807,8 +6809,9 @@ spec:
                     format: int64
                     type: integer
                   confirmedLoss:
-                    description: ConfirmedLoss is the ID of the earlier backup whose
-                      loss a user has confirmed with this backup.
+                    description: |-
+                      ConfirmedLoss is the ID of the earlier backup whose loss a user has confirmed with this backup. In a list, it
+                      marks the first backup of a replaced volume.
                     type: string
                   continues:
                     description: Continues is the ID of a full backup. This backup
@@ -7316,4 +7319,12 @@ spec:
           message: the name of a single-node Chroma must begin with a letter, because
             the name of its Service <name>-rw must
           rule: self.kind != 'Chroma' || self.spec.mode != 'single-node' || !self.metadata.name.matches(r'^[0-9]')
+        - fieldPath: .spec.storage.source
+          message: 'source cannot be removed before the restore has ended: wait until
+            the Chroma is ready, or give up the data with kubectl chroma restore --cancel'
+          reason: FieldValueForbidden
+          rule: '!has(oldSelf.spec.storage) || !has(oldSelf.spec.storage.source) ||
+            has(self.spec.storage) && has(self.spec.storage.source) || has(oldSelf.status)
+            && (has(oldSelf.status.restore) ? oldSelf.status.restore.data == ''InUse''
+            : has(oldSelf.status.image))'
     served: true

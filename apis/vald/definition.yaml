@@ -209,7 +209,8 @@ spec:
                   restoreOnCreate:
                     description: |-
                       RestoreOnCreate lets a new object without data restore the latest backup with its namespace and name. It starts empty only if the
-                      repository has none, and waits while that is unknown. It changes no existing data, and spec.storage.source comes first.
+                      repository has none, and waits while that is unknown. It changes no existing data. spec.storage.source comes first,
+                      unless that backup descends from it.
                     type: boolean
                   schedule:
                     description: Schedule in the format of cron, like "0 3 * * *"
@@ -677,8 +678,9 @@ spec:
                     format: int64
                     type: integer
                   confirmedLoss:
-                    description: ConfirmedLoss is the ID of the earlier backup whose
-                      loss a user has confirmed with this backup.
+                    description: |-
+                      ConfirmedLoss is the ID of the earlier backup whose loss a user has confirmed with this backup. In a list, it
+                      marks the first backup of a replaced volume.
                     type: string
                   continues:
                     description: Continues is the ID of a full backup. This backup
@@ -927,8 +929,9 @@ spec:
                     format: int64
                     type: integer
                   confirmedLoss:
-                    description: ConfirmedLoss is the ID of the earlier backup whose
-                      loss a user has confirmed with this backup.
+                    description: |-
+                      ConfirmedLoss is the ID of the earlier backup whose loss a user has confirmed with this backup. In a list, it
+                      marks the first backup of a replaced volume.
                     type: string
                   continues:
                     description: Continues is the ID of a full backup. This backup

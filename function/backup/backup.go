@@ -84,6 +84,8 @@ type Server struct {
 	Restoring bool
 	// Restore is the last one, or nil.
 	Restore *chroma.RestoreStatus
+	// Source is that of the spec, or nil.
+	Source *chroma.BackupSource
 }
 
 // Observe returns the backups with the objects that exist.

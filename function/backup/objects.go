@@ -99,7 +99,7 @@ func (b Backups) job(server Server) *applybatchv1.JobSpecApplyConfiguration {
 	}
 	command := b.Command(server)
 	command.Keep = b.keep()
-	job.Container.WithArgs(arguments.Write(&command)...)
+	job.Container.WithArgs(arguments.Write(&command)...).WithEnv(server.originVariables()...)
 	return job.Spec(defaultResources(ptr.Deref(server.Spec.Resources, chroma.Resources{})), retries, timeout)
 }
 

@@ -50,6 +50,8 @@ func (b Backup) Template(server backup.Server, rules admission.Rules) corev1.Pod
 	command := b.Full.Command(server)
 	if b.hasPodOfEarlierRelease(template) {
 		command.Restored = ""
+		isOrigin := func(v corev1.EnvVar) bool { return v.Name == arguments.VariableOrigin }
+		template.Spec.Containers[0].Env = slices.DeleteFunc(template.Spec.Containers[0].Env, isOrigin)
 	} else {
 		template.Annotations = withDisposableFolder(template.Annotations)
 	}

@@ -30,6 +30,8 @@ func (b Backup) plan(in feature.Input, server Server) (protocol.Resource, findin
 		return kept, finding.Finding{}
 	case server.Spec.Hibernate, server.Restoring:
 		return scaledDown(in), finding.Finding{}
+	case server.Restore.Runs(): // Other arguments would restart the Pod that must save the last writes of the old volume.
+		return kept, finding.Finding{}
 	case workload.Avoids(server.Spec.Affinity, b.Full.Namespace, podLabels):
 		return scaledDown(in), refused("spec.affinity.podAntiAffinity also selects this Pod, which could keep the " +
 			"server from its node: add app.kubernetes.io/component: server to its labelSelector")

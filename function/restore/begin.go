@@ -35,7 +35,7 @@ type Subject struct {
 // Begin starts or ends the restore that the spec or a request asks for, and follows the filling of a volume.
 func (r Restore) Begin(subject Subject) Restore {
 	v := subject.Volume
-	r = r.followBackup(subject.Backup).followSpec(subject).followEmptied(v)
+	r = r.followBackup(subject.Backup).followSource(v).followSpec(subject).followEmptied(v)
 	// The result of a volume comes first: it decides where a request continues.
 	return r.fill(v).endEmptied(v).accept(subject)
 }
@@ -57,7 +57,7 @@ func (r Restore) followSpec(subject Subject) Restore {
 		return r
 	}
 	r.status = chroma.RestoreStatus{ID: chroma.RestoreOnCreate, Data: chroma.DataNew}
-	if r.Source != nil {
+	if r.beginsWithSource(subject.Volume) {
 		r.status.ID = chroma.RestoreFromSource
 	}
 	switch {
@@ -76,7 +76,7 @@ func (r Restore) withoutField() Restore {
 	switch s := r.status; {
 	case s.Phase == chroma.RestoreWriting && r.Backup == nil:
 		return r.enter(chroma.RestoreFailed, "The field spec.backup was removed.")
-	case s.Phase == chroma.RestoreWriting, s.AwaitsServer():
+	case s.Phase == chroma.RestoreWriting, s.AwaitsServer(), r.defersSource():
 		return r
 	}
 	r.status.Pod = ""

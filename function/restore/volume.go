@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/backup"
 	"github.com/function-chroma/function-chroma/internal/report"
 )
 
@@ -27,7 +28,9 @@ type Volume struct {
 
 	// PodID is the Pod's annotation restore-id, and Result the message with which its container restore has succeeded.
 	PodID, Result string
-	Ready         bool
+	// Failure is the message with which that container has failed.
+	Failure string
+	Ready   bool
 }
 
 // A Fill is the work for the container restore in the server's Pod.
@@ -35,6 +38,8 @@ type Fill struct {
 	// ID is that of the restore, and PodID the value of the Pod's annotation.
 	ID, PodID string
 	Source    chroma.BackupSource
+	// Origin is the fingerprint of a source from which the backup must descend. Empty: any backup may fill the volume.
+	Origin string
 	// Status is for the annotation restore-status. Empty: the spec would start the same restore again.
 	Status string
 	// Result is the agent's first message of success. With it, the Pod no longer needs the repository.
@@ -58,6 +63,9 @@ func (r Restore) Fill(v Volume) *Fill {
 	if r.status.ID == chroma.RestoreFromSource && r.Source != nil {
 		fill.Source.Before, fill.Source.At = r.Source.Before, r.Source.At
 		fill.PodID = "" // The Pods of earlier releases have none, and must stay.
+	}
+	if r.defersSource() {
+		fill.Origin = backup.OriginOf(*r.Source).String()
 	}
 	if r.status.ID == chroma.RestoreEmptied { // The volume can still have the agent's choice for an earlier loss.
 		fill.ID += "-" + shortHash(r.status.Time)

@@ -69,6 +69,7 @@ func (a assessment) serverForGateway(d decision) gateway.Server {
 func (a assessment) serverForBackups(d decision) backup.Server {
 	server := backupServerOf(a.pod, *a.blueprint.spec)
 	server.Product, server.Restoring, server.Restore = a.versions.Record.Last, d.restore.HoldsBackups(), d.restore.Status
+	server.Source = a.restore.Source
 	server.LacksVectors = d.volume != nil &&
 		(d.volume.State == chroma.VolumeLogIncomplete || d.volume.State == chroma.VolumeIndexDamaged)
 	switch {

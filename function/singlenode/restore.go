@@ -42,6 +42,7 @@ func (w world) withRestore() world {
 	progress, result := w.pod.restoreProgress(w.Now)
 	if w.pod != nil {
 		seen.PodID, seen.Result = w.pod.GetAnnotations()[chroma.AnnotationRestoreID], result
+		seen.Failure = progress.Detail
 		seen.Ready = w.pod.isReady() && w.pod.GetDeletionTimestamp() == nil && !seen.Emptied
 	}
 	subject := restore.Subject{Volume: seen, Backup: w.backups.Replacement(w.State)}
@@ -64,7 +65,7 @@ func (w world) withRestore() world {
 		return w
 	}
 	if w.filling.replacesPod = seen.PodID != w.filling.work.PodID; !w.filling.replacesPod {
-		w.filling.progress = progress
+		w.filling.progress = w.restore.WithChoices(progress)
 	}
 	w.filling.identity = identityFor(*w.filling.work, w.chroma.Spec)
 	return w

@@ -120,6 +120,7 @@ type Restore struct {
 	Before   *time.Time `help:"Restore the latest snapshot from before this time."`
 	At       *time.Time `help:"Restore the records as they were at the end of this second."`
 	OnCreate bool       `help:"Succeed without a restore if the repository provably has no backup of this Chroma."`
+	Origin   string     `help:"Fingerprint of spec.storage.source. Fail unless the backup descends from that source."`
 }
 
 // VariableRestoreID tells the restores of one volume apart. With it, the command restore may report a report.Restore. It is

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/coverage"
 	"github.com/function-chroma/function-chroma/internal/transfer/archive"
 )
@@ -38,6 +39,7 @@ type Backup struct {
 	// chain is the first ID of the full backup, which restic copy does not change.
 	chain  string
 	place  place
+	origin arguments.Origin
 	branch branch
 	// isDeclared says that the backup begins its branch: a user has chosen this data.
 	isDeclared bool

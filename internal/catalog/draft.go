@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/arguments"
 )
 
 // A Request for a full backup.
@@ -18,6 +19,8 @@ type Request struct {
 	Restored Restore
 	// Replacement is the ID of that restore if it has replaced the volume.
 	Replacement string
+	// Origin is that of the present spec.
+	Origin arguments.Origin
 	// Unscheduled says that a continuous backup has started this one.
 	Unscheduled bool
 }
@@ -55,7 +58,9 @@ func (c Catalog) Draft(request Request, has Contents, now time.Time) Draft {
 	d.place = c.nextPlace(d.Of, d.Time)
 	d.branch, d.isDeclared = c.nextBranch(request, d.Time)
 	d.losses = c.LossesAt(d.Backup)
-	if last, found := c.Previous(of); found {
+	last, found := c.Previous(of)
+	d.origin = nextOrigin(request.Origin, last.origin)
+	if found {
 		d.noteRestore(c, request, c.lastFull(last))
 		if last.UID != of.UID && last.Records > has.Records && !d.isDeclared {
 			d.larger = &last

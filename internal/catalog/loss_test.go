@@ -182,7 +182,7 @@ func FuzzTags(f *testing.F) {
 		a := Snapshot{ID: "a", Host: "apps/demo", Tags: []string{"uid=1"}}
 		b := Snapshot{ID: "b", Host: "apps/demo", Tags: []string{"uid=1", "order=2026-01-01T03:00:00Z"}}
 		steps := Snapshot{ID: "c", Host: "apps/demo:steps"}
-		for _, name := range []string{tagLoss, tagAgent, tagSample, tagFollows, tagOrder, tagPeak, tagContinues, tagRecords, tagBranch, "steps-uid"} {
+		for _, name := range []string{tagLoss, tagAgent, tagSample, tagFollows, tagOrder, tagPeak, tagContinues, tagRecords, tagBranch, tagOrigin, "steps-uid"} {
 			b.Tags, steps.Tags = append(b.Tags, tag(name, text)), append(steps.Tags, tag(name, text))
 		}
 		all := catalogOf(a, b, steps)

@@ -3,43 +3,43 @@ package catalog
 import (
 	"cmp"
 	"fmt"
-	"maps"
+	"path"
 	"slices"
 	"strings"
-
-	"github.com/function-chroma/function-chroma/internal/transfer"
 )
 
 // A NoBackupError is the proof that a repository has no backup of an object.
 type NoBackupError struct {
 	// Of is the object, as NAMESPACE/NAME.
 	Of string
-	// Namespaces have backups of an object with the same name.
-	Namespaces []string
+	// Others has the last complete backup with records of each other object. Those with the same name come first, and
+	// then the newest.
+	Others []Backup
 }
 
 func (e *NoBackupError) Error() string {
-	text := fmt.Sprintf("The repository has no backup of %s.", e.Of)
-	if len(e.Namespaces) > 0 {
-		text += fmt.Sprintf(" It has backups with this name from other namespaces: %.400s. "+
-			"kubectl chroma restore takes them with --of NAMESPACE/NAME.", transfer.Quoted(e.Namespaces, len(e.Namespaces)))
-	}
-	return text
+	return fmt.Sprintf("The repository has no backup of %s.", e.Of)
 }
 
 // ChooseOwn chooses the backup for a new object. Each error except a NoBackupError is a doubt.
 func (c Catalog) ChooseOwn(choice Choice) (Backup, error) {
-	_, name, _ := strings.Cut(choice.Of, "/")
-	hasBackups := false
-	var namespaces []string
-	for _, of := range slices.Sorted(maps.Keys(c.byName)) {
-		hasBackups = hasBackups || of == choice.Of || strings.HasSuffix(of, "/"+choice.Of)
-		if namespace, same := strings.CutSuffix(of, "/"+name); same {
-			namespaces = append(namespaces, namespace)
+	for of := range c.byName {
+		if of == choice.Of || strings.HasSuffix(of, "/"+choice.Of) {
+			return c.Choose(choice)
 		}
 	}
-	if !hasBackups {
-		return Backup{}, cmp.Or[error](c.errIfAnyUnreadable(), &NoBackupError{Of: choice.Of, Namespaces: namespaces})
+	return Backup{}, cmp.Or[error](c.errIfAnyUnreadable(), &NoBackupError{Of: choice.Of, Others: c.others(choice.Of)})
+}
+
+func (c Catalog) others(of string) []Backup {
+	var all []Backup
+	for _, named := range c.byName {
+		if last, found := lastWhere(named, func(b Backup) bool { return b.isComplete() && !b.isEmpty() }); found {
+			all = append(all, last)
+		}
 	}
-	return c.Choose(choice)
+	slices.SortFunc(all, func(a, b Backup) int { return cmp.Or(b.Time.Compare(a.Time), cmp.Compare(a.Of, b.Of)) })
+	hasName := func(b Backup) bool { return path.Base(b.Of) == path.Base(of) }
+	namesakes := where(all, hasName)
+	return append(namesakes, slices.DeleteFunc(all, hasName)...)
 }

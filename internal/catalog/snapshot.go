@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/coverage"
 )
 
@@ -90,6 +91,9 @@ func (b Backup) snapshot() Snapshot {
 		in = seriesIncomplete
 	}
 	tags := slices.Concat([]string{tag(in.uidTag(), b.UID)}, b.tags(), b.place.tags(), b.branch.tags())
+	if b.origin.Choice != "" {
+		tags = append(tags, tag(tagOrigin, b.origin))
+	}
 	if b.isDeclared {
 		tags = append(tags, tagDeclared)
 	}
@@ -145,7 +149,7 @@ func (s Snapshot) backup() Backup {
 		Contents: s.contents(), ID: s.ID, Of: of, UID: s.text(in.uidTag()), Size: s.Summary.Size,
 		chain: cmp.Or(s.Original, s.ID), hasCount: s.text(tagRecords) != "",
 		recordedLosses: s.values(tagLoss), confirmed: s.text(tagConfirmed),
-		branch: s.branch(), isDeclared: slices.Contains(s.Tags, tagDeclared),
+		branch: s.branch(), isDeclared: slices.Contains(s.Tags, tagDeclared), origin: arguments.ParseOrigin(s.text(tagOrigin)),
 	}
 	b.Time = cmp.Or(b.Copied, s.Time)
 	b.place = s.place(b.Time)

@@ -140,6 +140,7 @@ func (s Snapshot) backupAfter(full *Backup) Backup {
 	}
 	b.Image, b.Product, b.Format, b.Lineage = full.Image, full.Product, full.Format, full.Lineage
 	b.Size += full.Size
+	b.origin = full.origin
 	b.History = coverage.Span{
 		From: cmp.Or(full.History.From, full.Time.Truncate(time.Second)),
 		To:   b.Time.Truncate(time.Second).Add(-time.Second),

@@ -11,6 +11,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/coverage"
 )
 
@@ -46,9 +47,10 @@ type server struct {
 	// followed is the full backup that the steps continue, and last their end.
 	followed *Backup
 	last     LastStep
-	// replacement and restored are what the function passes to backups.
+	// replacement, restored and origin are what the function passes to backups.
 	replacement string
 	restored    Restore
+	origin      arguments.Origin
 	// undone writes are missing in the log since a replacement.
 	undone int
 }
@@ -119,7 +121,7 @@ func (s *server) beginBackup(confirm string) (read func(), upload func() v1alpha
 		at := s.clock()
 		is.writes, is.records = s.writes, s.records
 		s.tellf("%s reads %d writes with the skew %s", s.uid, s.writes, s.skew)
-		request := Request{Of: demo(s.uid), ConfirmLoss: confirm, Replacement: s.replacement, Restored: s.restored}
+		request := Request{Of: demo(s.uid), ConfirmLoss: confirm, Replacement: s.replacement, Restored: s.restored, Origin: s.origin}
 		draft = earlier.Draft(request, Contents{
 			Image: "chroma", Records: s.records, Copied: at, Lineage: s.lineage, Position: int64(s.writes - s.undone),
 			History: coverage.Span{From: at.Add(-time.Hour), To: at},

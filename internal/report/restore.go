@@ -20,6 +20,9 @@ const (
 	FoundRecords Found = "Records"
 	// FoundNoBackup is the proof that the repository has no backup of the object, or does not exist.
 	FoundNoBackup Found = "NoBackup"
+	// FoundNewSource is the proof that no backup of the object descends from its source. The container fails with it,
+	// so that no server starts on the empty volume.
+	FoundNewSource Found = "NewSource"
 	// FoundData is a target that had data before the object was created.
 	FoundData Found = "Data"
 )

@@ -31,6 +31,9 @@ func (c *Cluster) restore(pvc string, written []string) (code int32, message str
 	case backup != nil:
 		c.volumes[pvc] = backup.copied()
 		c.volumes[pvc].Restored = true
+	case told.Origin != "":
+		_, message = found(report.FoundNewSource, "The next Pod restores spec.storage.source.")
+		return int32(exit.Error), message
 	case told.OnCreate:
 		return foundNoBackup(told.Of)
 	}

@@ -87,8 +87,8 @@ func TestOnCreateStartsEmptyOnlyOnProof(t *testing.T) {
 	}{
 		"NoBucket":       {variable: at + "s3:http://" + s.address + "/other/demo", want: none},
 		"NoRepository":   {want: none},
-		"OtherObjects":   {snapshots: []string{"--host=apps/demo2", "--host=apps/vald:demo"}, want: `of apps/demo."`},
-		"OtherNamespace": {snapshots: []string{"--host=old/demo"}, want: `other namespaces: \"old\"`},
+		"OtherObjects":   {snapshots: []string{"--host=apps/demo2", "--host=apps/vald:demo"}, want: "backups of apps/demo2 ("},
+		"OtherNamespace": {snapshots: []string{"--host=old/demo"}, want: "--of old/demo --into demo --replace -n apps"},
 		"Down":           {variable: at + "s3:http://" + server.FreeAddress(t) + "/backups", code: 1, want: "refused"},
 		"Forbidden":      {variable: at + "s3:" + answering(403), code: 1, want: "Access Denied"},
 		"Proxy":          {variable: at + "s3:" + answering(404), code: 1, want: "cannot create one either"},

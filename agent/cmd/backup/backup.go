@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"os"
 	"strconv"
 	"strings"
 	"syscall"
@@ -50,7 +51,7 @@ func (b Backup) run(ctx context.Context, out io.Writer) (*v1alpha1.BackupStatus,
 		request: catalog.Request{
 			Of:          catalog.Source{UID: b.UID, Namespace: b.Namespace, Name: b.Name},
 			ConfirmLoss: b.ConfirmLoss, Restored: catalog.ParseRestore(b.Restored), Unscheduled: b.unscheduled,
-			Replacement: b.Replacement,
+			Replacement: b.Replacement, Origin: arguments.ParseOrigin(os.Getenv(arguments.VariableOrigin)),
 		},
 		keep: b.Keep, image: b.Image, product: b.Product, skipReadBack: b.SkipReadBack, log: out,
 	})

@@ -14,6 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/repair"
 	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
+	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/catalog"
 	"github.com/function-chroma/function-chroma/internal/report"
 )
@@ -66,7 +67,7 @@ func (r Restore) download(ctx context.Context, known *state.Restore, folder stri
 	repo := r.Open(os.TempDir())
 	chosen, err := r.chooseOnce(ctx, repo, known.Snapshot)
 	if none, proven := errors.AsType[*catalog.NoBackupError](err); proven {
-		known.Restore = foundNoBackup(none)
+		known.Restore = foundNoBackup(none, "--replace")
 		return nil
 	}
 	if err != nil {
@@ -97,6 +98,9 @@ func (r Restore) chooseOnce(
 		if !errors.Is(err, catalog.ErrNoChoice) {
 			return same, err
 		}
+	}
+	if r.Origin != "" && earlier == "" {
+		return repo.ChooseDescendant(ctx, choiceOf(r.Of, r.Snapshot, r.Before), arguments.ParseOrigin(r.Origin))
 	}
 	chosen, err := choose(ctx, repo, choiceOf(r.Of, r.Snapshot, r.Before), r.OnCreate)
 	if _, none := errors.AsType[*catalog.NoBackupError](err); none && earlier != "" {

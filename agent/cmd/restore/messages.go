@@ -48,10 +48,6 @@ func foundRecords(chosen repository.Chosen) report.Restore {
 		chosen.ID, chosen.Of, chosen.Time.UTC().Format(time.RFC3339), chosen.Records)}
 }
 
-func foundNoBackup(proof *catalog.NoBackupError) report.Restore {
-	return report.Restore{Found: report.FoundNoBackup, Message: proof.Error()}
-}
-
 func (i Import) foundData(data string) report.Restore {
 	return report.Restore{Found: report.FoundData, Message: fmt.Sprintf(
 		"The server has %s, so no backup is restored. To add the records that only the backup has: %s",
@@ -157,7 +153,7 @@ func (i Import) restoreAgain(chosen repository.Chosen, flag string) string {
 }
 
 func (i Import) restoreOf(chosen repository.Chosen) []string {
-	of := strings.Replace(chosen.Of, arguments.ValdBackupName(""), "", 1)
+	of, _ := objectOf(chosen.Of)
 	words := []string{"restore", fmt.Sprintf("%.8s", chosen.ID), "--of", of}
 	if i.Secret != "" {
 		words = append(words, "--secret", i.Secret)

@@ -44,6 +44,10 @@ func (r Restore) Run(ctx context.Context, out io.Writer) error {
 	}
 	if id := os.Getenv(arguments.VariableRestoreID); id != "" {
 		result, err := r.fillOnce(ctx, id, out)
+		if errors.Is(err, catalog.ErrNewSource) {
+			result = report.Restore{Found: report.FoundNewSource, Message: "The next Pod restores spec.storage.source."}
+			return errors.Join(err, r.ReportJSON(out, result, nil))
+		}
 		if result.Found == "" {
 			return r.Report(out, result.Message, forStatus(err))
 		}

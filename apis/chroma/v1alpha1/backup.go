@@ -38,7 +38,8 @@ type Backup struct {
 	// +optional
 	Resources *Resources `json:"resources,omitempty"`
 	// RestoreOnCreate lets a new object without data restore the latest backup with its namespace and name. It starts empty only if the
-	// repository has none, and waits while that is unknown. It changes no existing data, and spec.storage.source comes first.
+	// repository has none, and waits while that is unknown. It changes no existing data. spec.storage.source comes first,
+	// unless that backup descends from it.
 	// +optional
 	RestoreOnCreate bool `json:"restoreOnCreate,omitempty"`
 	// Continuous also saves new writes every few seconds. It is only for a single-node Chroma, which restarts once.
@@ -153,7 +154,8 @@ type BackupStatus struct {
 	// The message describes it.
 	// +optional
 	Loss *BackupLoss `json:"loss,omitempty"`
-	// ConfirmedLoss is the ID of the earlier backup whose loss a user has confirmed with this backup.
+	// ConfirmedLoss is the ID of the earlier backup whose loss a user has confirmed with this backup. In a list, it
+	// marks the first backup of a replaced volume.
 	// +optional
 	ConfirmedLoss string `json:"confirmedLoss,omitempty"`
 	// Agents of Vald with the numbers of their vectors, by the name of the Pod. Of very many agents, some are left out.

@@ -57,6 +57,7 @@ const (
 // +kubebuilder:validation:XValidation:rule=`self.kind != 'Chroma' || size(self.metadata.name) <= 60`,message="the name is too long: choose one of at most 60 characters, so that its Service <name>-rw has a valid name",fieldPath=`.metadata.name`
 // +kubebuilder:validation:XValidation:rule=`self.kind != 'Chroma' || self.metadata.name.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')`,message="the name must be a DNS label: lowercase letters, digits and hyphens, without dots, beginning and ending with a letter or digit",fieldPath=`.metadata.name`
 // +kubebuilder:validation:XValidation:rule=`self.kind != 'Chroma' || self.spec.mode != 'single-node' || !self.metadata.name.matches(r'^[0-9]')`,message="the name of a single-node Chroma must begin with a letter, because the name of its Service <name>-rw must",fieldPath=`.metadata.name`
+// +kubebuilder:validation:XValidation:rule=`!has(oldSelf.spec.storage) || !has(oldSelf.spec.storage.source) || has(self.spec.storage) && has(self.spec.storage.source) || has(oldSelf.status) && (has(oldSelf.status.restore) ? oldSelf.status.restore.data == 'InUse' : has(oldSelf.status.image))`,message="source cannot be removed before the restore has ended: wait until the Chroma is ready, or give up the data with kubectl chroma restore --cancel",fieldPath=`.spec.storage.source`,reason=FieldValueForbidden
 type Chroma struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
@@ -197,7 +198,7 @@ type ChromaSpec struct {
 // Storage of a single-node Chroma.
 //
 // +kubebuilder:validation:XValidation:rule=`(has(self.storageClass) ? self.storageClass : "") == (has(oldSelf.storageClass) ? oldSelf.storageClass : "")`,message="storageClass cannot change, because a PVC cannot move to another class: create another Chroma and copy the data",fieldPath=`.storageClass`,reason=FieldValueForbidden
-// +kubebuilder:validation:XValidation:rule=`has(self.source) == has(oldSelf.source) && (!has(self.source) || self.source.backup.of == oldSelf.source.backup.of && self.source.backup.snapshot == oldSelf.source.backup.snapshot && self.source.backup.repositorySecret.name == oldSelf.source.backup.repositorySecret.name && has(self.source.backup.before) == has(oldSelf.source.backup.before) && (!has(self.source.backup.before) || self.source.backup.before == oldSelf.source.backup.before) && has(self.source.backup.at) == has(oldSelf.source.backup.at) && (!has(self.source.backup.at) || self.source.backup.at == oldSelf.source.backup.at || timestamp(self.source.backup.at) == timestamp(oldSelf.source.backup.at)))`,message="source cannot change, because a backup is only restored into a new volume: create another Chroma",fieldPath=`.source`,reason=FieldValueForbidden
+// +kubebuilder:validation:XValidation:rule=`!has(self.source) || has(oldSelf.source) && (self.source.backup.of == oldSelf.source.backup.of && self.source.backup.snapshot == oldSelf.source.backup.snapshot && self.source.backup.repositorySecret.name == oldSelf.source.backup.repositorySecret.name && has(self.source.backup.before) == has(oldSelf.source.backup.before) && (!has(self.source.backup.before) || self.source.backup.before == oldSelf.source.backup.before) && has(self.source.backup.at) == has(oldSelf.source.backup.at) && (!has(self.source.backup.at) || self.source.backup.at == oldSelf.source.backup.at || timestamp(self.source.backup.at) == timestamp(oldSelf.source.backup.at)))`,message="source cannot change, because a backup is only restored into a new volume: create another Chroma",fieldPath=`.source`,reason=FieldValueForbidden
 type Storage struct {
 	// Size of the volume, like 10Gi. It is required in mode single-node, and must be above 0. It can grow if the StorageClass allows
 	// expansion. It cannot shrink. If another tool enlarges the PVC, the PVC keeps that size.
@@ -231,7 +232,7 @@ type Storage struct {
 	History *metav1.Duration `json:"history,omitempty"`
 
 	// Source fills the first volume from a backup before the server starts. It is ignored if the volume has data. Only its
-	// serviceAccountName and podMetadata can change.
+	// serviceAccountName and podMetadata can change. You can remove it after the restore.
 	// +optional
 	Source *StorageSource `json:"source,omitempty"`
 }

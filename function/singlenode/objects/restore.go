@@ -37,8 +37,8 @@ func WithRestore(
 	owner types.UID,
 ) *applycorev1.PodApplyConfiguration {
 	prepare, source := pod.Spec.InitContainers[0], work.Source
-	command := arguments.Restore{Folder: DataPath, Of: source.Of, Snapshot: source.Snapshot}
-	command.OnCreate = work.ID == chroma.RestoreOnCreate
+	command := arguments.Restore{Folder: DataPath, Of: source.Of, Snapshot: source.Snapshot, Origin: work.Origin}
+	command.OnCreate = work.ID == chroma.RestoreOnCreate && work.Origin == "" // An older agent would start empty.
 	if work.PodID != "" {
 		pod.WithAnnotations(map[string]string{chroma.AnnotationRestoreID: work.PodID})
 	}

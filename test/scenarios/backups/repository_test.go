@@ -26,6 +26,8 @@ type repository struct {
 	// planEnds and writeEnds are the exit codes of the next attempts.
 	planEnds, writeEnds exit.Code
 	hasOtherData        bool
+	// origin is that of the last backup.
+	origin string
 
 	// lacksData says that the server has none or a part of its data. isNew says that it has never had clients.
 	lacksData, isNew bool
@@ -37,6 +39,7 @@ type repository struct {
 func (r *repository) run(written []string) (code int32, message string) {
 	told, _ := arguments.Parse[arguments.Import](written)
 	fills := written[0] == arguments.CommandRestore
+	fill, _ := arguments.Parse[arguments.Restore](written)
 	onCreate := told.Created != nil || slices.Contains(written, "--on-create")
 	found := func(what report.Found, snapshot string) (int32, string) {
 		text, _ := json.Marshal(report.Restore{Found: what, Snapshot: snapshot, Message: string(what)})
@@ -61,6 +64,9 @@ func (r *repository) run(written []string) (code int32, message string) {
 		return found(report.FoundData, "")
 	case r.planEnds != exit.Fine:
 		return int32(r.planEnds), "the store does not answer"
+	case fill.Origin != "" && fill.Origin != r.origin:
+		_, message = found(report.FoundNewSource, "")
+		return int32(exit.Error), message
 	case onCreate && snapshot == "":
 		return found(report.FoundNoBackup, "")
 	case !onCreate && r.hasOtherData && !told.OnlyMissing && !told.Overwrite:

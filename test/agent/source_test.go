@@ -1,0 +1,33 @@
+package agent
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/test/support/skip"
+)
+
+func TestBackupsRememberSourceAndReplacement(t *testing.T) {
+	skip.Slow(t)
+	f := start(t, 50)
+	defer f.stop()
+	secret := f.store.secret("demo", password)
+	wantFill := func(origin string, code int, text string) {
+		t.Helper()
+		command := arguments.Write(&arguments.Restore{Folder: t.TempDir(), Of: "apps/demo", Origin: origin})
+		wantEnd(t, withID(secret, "1"), command, code, text)
+	}
+	wantFill("a/s", 1, foundJSON(report.FoundNewSource))
+	f.mustSave(t, append(slices.Clip(secret), arguments.VariableOrigin+"=a/s"))
+	wantFill("a/other", 1, "another repositorySecret")
+
+	must(t, f.chroma.DeleteCollection(t.Context(), "documents"))
+	empty := f.mustSave(t, secret, "--replacement=1a2b", "--keep=last=1")
+	if empty.Loss != nil {
+		t.Errorf("want no loss after a replacement, got %q", empty.Message)
+	}
+	wantBackups(t, secret, 50, 0)
+	wantFill("a/s", 0, "Restored the snapshot "+empty.Snapshot)
+}
