@@ -31,6 +31,11 @@ func (d difference) write(ctx context.Context, volume state.State) error {
 	} else if !watched {
 		return needsFullBackup("another program has changed the log")
 	}
+	if volume.IsDamaged() {
+		if err := d.checkCatalog(ctx); err != nil {
+			return err
+		}
+	}
 	shrank, err := d.writeCatalog(ctx)
 	if err != nil {
 		return err
@@ -43,6 +48,19 @@ func (d difference) write(ctx context.Context, volume state.State) error {
 		return err
 	}
 	return d.to.json(kindCounts, found)
+}
+
+// checkCatalog of a damaged database. A step would save a row that the damage hides as a deletion.
+func (d difference) checkCatalog(ctx context.Context) error {
+	catalog, err := readCatalog(ctx, d.db)
+	if err != nil {
+		return err
+	}
+	names := make([]string, len(catalog))
+	for i, t := range catalog {
+		names[i] = t.name
+	}
+	return sqlite.CheckTables(ctx, d.db, names, nil)
 }
 
 // writeCatalog, and say whether a visible row is gone.

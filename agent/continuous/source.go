@@ -56,6 +56,8 @@ type Source struct {
 	Folder string
 	// State is locked while its file changes.
 	State sync.Locker
+	// Failed is told why a step was refused. It can be nil.
+	Failed func(error)
 
 	mutex sync.Mutex
 	// db stays open, because only the same connection can tell cheaply that nothing has changed.
@@ -87,6 +89,9 @@ func (s *Source) Answer(ctx context.Context, request io.Reader, out io.Writer) e
 		return to.end()
 	}
 	s.disconnect()
+	if s.Failed != nil {
+		s.Failed(err)
+	}
 	if errors.Is(err, errDiverged) { // Otherwise the next full backup would seem to cover the steps, which it lacks.
 		_, err = s.lineage(func(string) string { return "" })
 		err = cmp.Or[error](err, needsFullBackup(errDiverged.Error()))

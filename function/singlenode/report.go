@@ -157,6 +157,11 @@ func (w world) reportFinding(volume chroma.VolumeStatus) finding.Finding {
 		Facts:  finding.Facts{"collections": collections},
 	}
 	switch protected := intact(found.Reason) == metav1.ConditionTrue; {
+	case volume.State == chroma.VolumeDatabaseDamaged:
+		return DamageFinding(w.chroma, w.memory.backups.Complete, volume.Message)
+	case protected && w.pod.gaveDamagedCopy(w.memory.backups.Failure):
+		found.Reason, found.Detail = finding.NotChecked, "The last backup found damage in its copy of the database."
+		found.Facts["damaged-copy"] = w.chroma.GetName()
 	case protected && volume.WithoutWAL:
 		if found.Reason == finding.IndexRebuilt {
 			found.Detail = found.Text()

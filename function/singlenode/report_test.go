@@ -110,8 +110,19 @@ func TestProtectionIsPromisedOnlyIfTrue(t *testing.T) {
 		},
 		"DatabaseDamaged": {
 			reason: "Only a backup helps.", report: `{"state":"DatabaseDamaged","message":"Page 5 is never used"}`,
-			want: "False DatabaseDamaged", says: "Page 5 is never used. To find a backup from before the damage: kubectl chroma backup list demo",
+			want: "False DatabaseDamaged", says: "kubectl chroma restore latest --into demo",
+			change: func(a *assessment) {
+				a.chroma.Spec.Backup, a.memory.stored.Backup = &chroma.Backup{}, &chroma.BackupStatus{}
+			},
 		},
+		"DamagedBeforeBackup": {
+			reason: "The repository can be empty.", report: `{"state":"DatabaseDamaged","message":"Page 5 is never used"}`,
+			want: "False DatabaseDamaged", says: "Page 5 is never used. To find a backup from before the damage: kubectl chroma backup list demo",
+			change: func(a *assessment) { a.chroma.Spec.Backup = &chroma.Backup{} },
+		},
+		"DamagedWithoutBackups":   {reason: "Nothing can be restored.", report: `{"state":"DatabaseDamaged"}`, want: "False DatabaseDamaged", says: "create demo-rescued"},
+		"DamagedCopy":             {reason: "An older agent does not learn of it.", report: checked, change: damagedCopy(3), want: "Unknown NotChecked", says: "kubectl chroma repair demo"},
+		"DamagedCopyOfEarlierPod": {reason: "A repair or a restore has followed.", report: checked, change: damagedCopy(1), want: "True Intact", promised: true},
 		"ProxyAlone": {
 			reason: "The proxy cannot end to report a change.", report: checked, want: "True Intact", promised: true, says: "only after its next start",
 			change: func(a *assessment) { a.pod.Spec.Volumes = []corev1.Volume{{Name: access.VolumeTokens}} },
@@ -148,5 +159,15 @@ func TestProtectionIsPromisedOnlyIfTrue(t *testing.T) {
 				t.Errorf("\n%s\nwant the promise: %t, and %q, got: %s", tc.reason, tc.promised, tc.says, message)
 			}
 		})
+	}
+}
+
+// damagedCopy fails a backup at a second, with the message of a released agent. The Pod is from second 2.
+func damagedCopy(second int64) func(*assessment) {
+	return func(a *assessment) {
+		a.pod.CreationTimestamp = metav1.Unix(2, 0)
+		a.memory.stored.BackupFailure = &chroma.BackupFailure{
+			Time: metav1.Unix(second, 0), Message: "the copy cannot be restored: SQLite finds damage in chroma.sqlite3: database disk image is malformed (11)",
+		}
 	}
 }

@@ -4,10 +4,9 @@ package finding
 //
 // <collections> are the names of the collections that a finding is about.
 func Volume() []Entry {
-	restore := do("To restore it beside this Chroma, with the ID of its steps if it has any",
-		"kubectl chroma restore ID --of <name> --name <name>-restored -n <namespace>")
 	return append([]Entry{
-		good(Intact, on(DataIntact), "The data is intact, and a power failure cannot lose records."),
+		good(Intact, on(DataIntact), "The start found no damage in the vector indexes, "+
+			"and a power failure cannot lose records. A full backup or kubectl chroma repair checks the whole database."),
 		good(IndexRebuilt, on(DataIntact), "The vector indexes of <collections> were damaged or missing. The agent built them again from Chroma's write-ahead log, and no record is lost.").
 			because("Chroma never syncs its vector indexes to the disk, so a power failure can damage them. A backup has none. " +
 				"A nearly empty index can miss an update."),
@@ -17,11 +16,18 @@ func Volume() []Entry {
 		problem(IndexDamaged, on(DataIntact), "The vector indexes of <collections> are damaged, and Chroma's write-ahead log cannot restore them. Chroma still serves the records, "+
 			"documents and metadata, but not all vectors.",
 			advise("Upsert the records of these collections again, with their vectors. An update does not repair the index.")),
-		problem(DatabaseDamaged, on(DataIntact), "The database is damaged, so requests can fail or lack records. The agent changed nothing, and no longer protects the data. SQLite's check of chroma.sqlite3 failed.",
-			do("To find a backup from before the damage", "kubectl chroma backup list <name> -n <namespace>"),
-			restore,
-			advise("Without a backup, copy the records that the server still returns into a new Chroma.")).
-			because("The database has the records and Chroma's write-ahead log, so the agent cannot build it again. kubectl chroma repair checks it."),
+		problem(DatabaseDamaged, on(DataIntact), "The database is damaged, so requests can fail or lack records. "+
+			"The agent no longer protects the data. SQLite's check of chroma.sqlite3 failed.",
+			do("To restore the latest backup on a new volume",
+				"kubectl chroma restore latest --into <backed-up> -n <namespace> --replace"),
+			do("To find a backup from before the damage", "kubectl chroma backup list <with-repository> -n <namespace>"),
+			do("Without a backup, rescue the readable records. To create a Chroma for them",
+				"kubectl chroma create <unprotected>-rescued -n <namespace> --apply"),
+			do("Without a backup, rescue the readable records. To create a Chroma with tokens for them",
+				"kubectl chroma create <protected>-rescued -n <namespace> --tokens --apply"),
+			do("To copy them", "kubectl chroma copy <name> <name>-rescued -n <namespace> --all-tenants")).
+			because("The database has the records and Chroma's write-ahead log, so the agent cannot build it again. " +
+				"A damaged database never becomes a backup. Each start checks it again, until it passes or is replaced."),
 		problem(ServerStalled, on(DataIntact),
 			"The server no longer applies Chroma's write-ahead log of <collections>, or may have damaged their indexes. Requests can fail.",
 			do("To let the agent repair the volume, restart the server", "kubectl chroma restart <kept-server> -n <namespace>"),
@@ -47,6 +53,7 @@ func Volume() []Entry {
 			advise("Move the data to a PVC on a local or block disk.")).
 			because("SQLite's WAL mode does not work on this volume, for example on NFS. Without it, SQLite does not sync the end of a transaction."),
 		problem(NotChecked, on(DataIntact), "The agent has not checked the data, so a power failure can damage it.",
+			do("To check the whole database", "kubectl chroma repair <damaged-copy> -n <namespace>"),
 			advise("Set <agent-setting> in the installation's settings (the chart's value input, or install --input). The next Pod then has the agent."),
 			advise("Correct the cause, or set another image in agent.image in the installation's settings (the chart's value input, or install --input). After an hour, the next Pod tries <agent-image> again."),
 			advise("This release of function-chroma does not know <new-version>. The agent protects its data only if it knows the files that the server writes. "+

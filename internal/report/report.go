@@ -17,6 +17,7 @@ const (
 	// PathVolume answers GET with a Volume. Where limited tokens exist, its names need a token for the whole server.
 	PathVolume = "/volume"
 	// PathCheck takes POST: the next start of the Pod compares every vector. The answer has no body.
+	// On the port for backups, it also starts a check of the database beside the server.
 	PathCheck = "/check"
 	// PathExport answers GET on the port for backups with a copy of the database. With an unknown format, it answers 501.
 	// A backup then reads the API of the server on this port.

@@ -62,3 +62,6 @@ const MessageFull = "Less than 15 % of the volume is free, so Chroma deletes the
 func Emptied() chroma.VolumeStatus {
 	return chroma.VolumeStatus{State: chroma.VolumeRefused, Emptied: true, Message: "The volume has lost its database."}
 }
+
+// MessageDamage is in the error of a backup whose copy fails SQLite's check. Released agents write it too.
+const MessageDamage = "SQLite finds damage in chroma.sqlite3"

@@ -19,6 +19,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/repository"
 	"github.com/function-chroma/function-chroma/agent/termination"
 	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/catalog"
@@ -81,7 +82,21 @@ func (b Backup) save(ctx context.Context, to saver, out io.Writer) (*v1alpha1.Ba
 	if err != nil {
 		return nil, err
 	}
-	return to.save(ctx, began, verifyCopy)
+	status, err := to.save(ctx, began, verifyCopy)
+	if sqlite.IsMalformed(err) {
+		return nil, b.reportDamage(ctx, err)
+	}
+	return status, err
+}
+
+// reportDamage of the copy to the agent, which finds out whether the server's database has it too.
+func (b Backup) reportDamage(ctx context.Context, damage error) error {
+	answer, err := b.agent().Post(ctx, report.PathCheck, nil)
+	if err != nil {
+		return fmt.Errorf("%w. To check the server's database: kubectl chroma repair %s -n %s", damage, b.Name, b.Namespace)
+	}
+	_ = answer.Close() // It has no body.
+	return fmt.Errorf("%w. The agent now checks the server's database, and reports damage in DataIntact", damage)
 }
 
 // verifyCopy says what the copy of a database restores.

@@ -17,6 +17,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 	"github.com/function-chroma/function-chroma/agent/volume/prepare"
 	"github.com/function-chroma/function-chroma/agent/volume/repair"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/arguments"
@@ -42,14 +43,24 @@ func (p Prepare) Run(ctx context.Context, out io.Writer) error {
 	defer unlock()
 	status, err := p.prepare(ctx, out)
 	if err != nil {
-		last, _ := state.Read(p.Folder) // A later start warns if the file cannot be read now.
-		status = report.WithSuspectVectors(p.Request().Failed(err.Error()), last.SuspectVectors)
+		status = p.failed(err)
 	}
 	message, _ := keeper.Changed(p.Folder)
 	if err := p.Begin(message); err != nil {
 		fmt.Fprintln(out, err)
 	}
 	return p.report(out, status)
+}
+
+// failed returns the status after an error, as for a database that does not open.
+func (p Prepare) failed(cause error) v1alpha1.VolumeStatus {
+	last, _ := state.Read(p.Folder) // A later start warns if the file cannot be read now.
+	status := p.Request().Failed(cause.Error())
+	if status.State != v1alpha1.VolumeRefused && (last.IsDamaged() || sqlite.IsMalformed(cause)) {
+		status.State = v1alpha1.VolumeDatabaseDamaged
+		_ = state.NoteDamage(p.Folder, cause) // The next start meets the same error.
+	}
+	return report.WithSuspectVectors(status, last.SuspectVectors)
 }
 
 // RunUnparsed reports arguments that the agent cannot read. Another release of the function can write other values,

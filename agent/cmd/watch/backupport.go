@@ -36,6 +36,7 @@ func (s *sidecar) forBackups(server *url.URL) http.Handler {
 	routes := http.NewServeMux()
 	routes.HandleFunc("GET "+report.PathExport, s.export)
 	routes.HandleFunc("POST "+report.PathBackup, s.backedUp)
+	routes.HandleFunc("POST "+report.PathCheck, func(http.ResponseWriter, *http.Request) { s.suspect() })
 	routes.HandleFunc("GET "+report.PathTenants, s.tenants)
 	if s.steps != nil {
 		routes.HandleFunc("POST "+report.PathStep, s.steps.answer)
@@ -72,6 +73,10 @@ func (s *sidecar) backedUp(response http.ResponseWriter, request *http.Request) 
 
 // export the database to a backup.
 func (s *sidecar) export(response http.ResponseWriter, request *http.Request) {
+	if damage := s.knownDamage(); damage != "" {
+		http.Error(response, damage, http.StatusConflict)
+		return
+	}
 	if keeper.HasUnknownFormat(request.Context(), s.Folder) {
 		http.Error(response, backupport.ErrUnknownFormat.Error(), http.StatusNotImplemented)
 		return
@@ -90,6 +95,7 @@ func (s *sidecar) export(response http.ResponseWriter, request *http.Request) {
 	out := &sender{to: response}
 	buffer := bufio.NewWriterSize(out, 1<<20)
 	err := snapshot.Export(request.Context(), s.Folder, buffer)
+	s.suspectAfter(err)
 	if err == nil {
 		err = buffer.Flush()
 	}

@@ -25,7 +25,9 @@ const (
 // history counts the writes in the log.
 func (s *sidecar) history() http.Handler {
 	counter := newCounter(func(ctx context.Context, period log.Period, found func(report.Activity) error) error {
-		return keeper.CountWrites(ctx, s.Folder, period, found)
+		err := keeper.CountWrites(ctx, s.Folder, period, found)
+		s.suspectAfter(err)
+		return err
 	})
 	if s.tokens == nil {
 		return counter

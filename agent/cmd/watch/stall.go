@@ -50,6 +50,7 @@ func (s *sidecar) watchForStall(ctx context.Context, log func(error)) {
 			log(fmt.Errorf("cannot check whether the server has restarted: %w", err))
 		}
 		next, err := s.lookForStall(ctx, known)
+		s.suspectAfter(err)
 		if err == nil {
 			known = next
 		} else if ctx.Err() == nil {

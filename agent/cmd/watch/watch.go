@@ -52,6 +52,8 @@ type sidecar struct {
 	tokens *access.Tokens
 	// steps is nil without a continuous backup.
 	steps *steps
+	// suspicions has a value while a check of the database is due.
+	suspicions chan struct{}
 }
 
 // Run until the Pod ends. Other failures than of the proxy are only logged: a container that fails makes the Pod
@@ -66,7 +68,9 @@ func (w Watch) Run(ctx context.Context, out io.Writer) error {
 }
 
 func newSidecar(flags Watch) *sidecar {
-	return &sidecar{Watch: flags, state: &sync.Mutex{}, requests: access.NewRequestMetrics()}
+	return &sidecar{
+		Watch: flags, state: &sync.Mutex{}, requests: access.NewRequestMetrics(), suspicions: make(chan struct{}, 1),
+	}
 }
 
 func (s *sidecar) run(ctx context.Context, out io.Writer, log func(error)) error {
@@ -83,7 +87,7 @@ func (s *sidecar) run(ctx context.Context, out io.Writer, log func(error)) error
 	}
 	if s.Continuous {
 		s.steps = &steps{
-			source: continuous.Source{Folder: s.Folder, State: s.state}, started: time.Now(),
+			source: continuous.Source{Folder: s.Folder, State: s.state, Failed: s.suspectAfter}, started: time.Now(),
 			stopper: continuous.NewStopper(os.Getenv(report.VariablePodUID), ctx.Done()),
 		}
 		defer s.steps.source.Close()
@@ -93,6 +97,7 @@ func (s *sidecar) run(ctx context.Context, out io.Writer, log func(error)) error
 	}
 	s.volume = &described{read: func() (report.Volume, error) {
 		found, err := keeper.Describe(ctx, s.Folder)
+		s.suspectAfter(err)
 		found.OpenFilesLimit = files.Limit()
 		return found, err
 	}}
@@ -112,6 +117,7 @@ func (s *sidecar) run(ctx context.Context, out io.Writer, log func(error)) error
 	go s.serveBackups(backups, log)
 	go s.rebuild(ctx, log)
 	go s.watchForStall(ctx, log)
+	go s.watchForDamage(ctx, log)
 	s.keep(ctx, log)
 	if ctx.Err() != nil && s.InPod() && s.steps != nil {
 		fmt.Fprintln(out, s.steps.stopper.Wait(s.serverEnded()))
@@ -158,6 +164,7 @@ func (s *sidecar) keep(ctx context.Context, log func(error)) {
 	for last := false; !last; {
 		last = ctx.Err() != nil
 		next, err := logKeeper.Keep(ctx)
+		s.suspectAfter(err)
 		if err != nil && !errors.Is(err, chromadb.ErrEmpty) {
 			log(err)
 		}

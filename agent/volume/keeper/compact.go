@@ -20,6 +20,8 @@ func whyNotCompacted(s state.State) string {
 	switch running := s.Record.Running(); {
 	case running.IsZero():
 		return "The agent has not prepared the volume."
+	case s.IsDamaged():
+		return "The database is damaged."
 	case !running.Known():
 		return fmt.Sprintf("The agent does not compact the log of %s, because it does not know this version.",
 			running.Title())

@@ -54,7 +54,7 @@ func keep(ctx context.Context, folder string, compacted round) (err error) {
 		!next.Migration.Version.IsZero() && before.Migration.Version.IsZero()
 	changed, formatErr := next.Record.Starts != before.Record.Starts || noted, chromadb.CheckMigrations(ctx, v)
 	switch {
-	case sqlite.IsBusy(formatErr): // A lock says nothing about the format.
+	case sqlite.IsBusy(formatErr), sqlite.IsMalformed(formatErr): // A lock or damage says nothing about the format.
 		return formatErr
 	case formatErr != nil:
 		err = releaseLog(ctx, v, &next, errors.Is(formatErr, chromadb.ErrUnknownFormat) && !next.Migration.Pending)
@@ -67,7 +67,7 @@ func keep(ctx context.Context, folder string, compacted round) (err error) {
 	if err != nil {
 		return err
 	}
-	if formatErr == nil && !next.Migration.Pending {
+	if formatErr == nil && !next.Migration.Pending && !next.IsDamaged() {
 		err = errors.Join(preventReuseWhileRunning(ctx, v, next), indexAfterMigration(ctx, v, before),
 			followDeleted(ctx, v, next, compacted.expired), followBatches(ctx, v, next))
 	}

@@ -9,13 +9,12 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
-	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
 
 // restoreTables of the agent beside the server, in any state of the log: their triggers fail the server's statements
 // until then.
 func restoreTables(ctx context.Context, db *sqlite.Running, s state.State) error {
-	if s.Migration.Pending || s.Prepared == nil || s.Prepared.State == v1alpha1.VolumeDatabaseDamaged {
+	if s.Migration.Pending || s.Prepared == nil || s.IsDamaged() {
 		return nil
 	}
 	if lacks, err := chromadb.LacksTables(ctx, db); err != nil || !lacks {

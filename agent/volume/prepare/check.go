@@ -1,8 +1,10 @@
 package prepare
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
@@ -23,10 +25,19 @@ type checkResult struct {
 
 // check the data and repair it, if its format is known. A failure stops no server, so it is a part of the result.
 func check(ctx context.Context, db *sqlite.Stopped, options Options, last state.State, starts int) checkResult {
-	if err := chromadb.CheckMigrations(ctx, db); err != nil {
-		return skippedCheck(err, last, starts)
+	formatErr := chromadb.CheckMigrations(ctx, db)
+	if last.IsDamaged() || sqlite.IsMalformed(formatErr) || last.CheckAll && formatErr == nil {
+		if err := checkDatabase(ctx, db, last); err != nil {
+			return failedCheck(err, last, last.Warns(starts))
+		}
+	}
+	if formatErr != nil {
+		return skippedCheck(formatErr, last, starts)
 	}
 	found, err := checkAndRepair(ctx, db, options, last, starts)
+	if sqlite.IsMalformed(err) {
+		err = cmp.Or(sqlite.CheckDatabase(ctx, db), err)
+	}
 	if err != nil {
 		stored, readErr := state.Read(db.Folder()) // A repair stores its suspicion before it takes a vector.
 		return failedCheck(err, last, readErr != nil || stored.Warns(starts))
@@ -46,6 +57,15 @@ func check(ctx context.Context, db *sqlite.Stopped, options Options, last state.
 		},
 		finished: true,
 	}
+}
+
+// checkDatabase reads all tables. A check that is interrupted does not end known damage.
+func checkDatabase(ctx context.Context, db sqlite.Reader, last state.State) error {
+	err := sqlite.CheckDatabase(ctx, db)
+	if err != nil && last.IsDamaged() && !errors.Is(err, sqlite.ErrDatabaseDamaged) {
+		return fmt.Errorf("%w, and a new check did not finish: %w", sqlite.ErrDatabaseDamaged, err)
+	}
+	return err
 }
 
 // skippedCheck is the result for data whose format the agent does not know.
@@ -70,7 +90,7 @@ func failedCheck(cause error, last state.State, suspectVectors bool) checkResult
 		findings: state.Findings{
 			Suspicion: state.Suspicion{SuspectVectors: suspectVectors},
 			OnlyInLog: true,
-			CheckAll:  last.CheckAll, // The next start checks the database again, until a user has replaced it.
+			CheckAll:  last.CheckAll,
 		},
 	}
 }
@@ -79,11 +99,6 @@ func failedCheck(cause error, last state.State, suspectVectors bool) checkResult
 func checkAndRepair(
 	ctx context.Context, db *sqlite.Stopped, options Options, last state.State, starts int,
 ) (*repair.Report, error) {
-	if last.CheckAll {
-		if err := sqlite.CheckDatabase(ctx, db); err != nil {
-			return nil, err
-		}
-	}
 	if err := repair.Clean(ctx, db); err != nil {
 		return nil, err
 	}

@@ -7,7 +7,6 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
-	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
 )
 
@@ -37,7 +36,7 @@ func watchBatches(ctx context.Context, db sqlite.Writer, before chromadb.Edits, 
 func handOver(
 	ctx context.Context, db *sqlite.Stopped, wanted compatibility.Version, last state.Migration, next state.State,
 ) error {
-	if !wanted.Known() && next.Prepared.State != v1alpha1.VolumeDatabaseDamaged {
+	if !wanted.Known() && !next.IsDamaged() {
 		count, _ := chromadb.CountMigrations(ctx, db) // In doubt, a migration is pending.
 		next.Migration = last.Before(wanted, count)
 	}

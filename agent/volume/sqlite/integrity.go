@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime/debug"
 	"strings"
 
 	"modernc.org/sqlite"
@@ -15,7 +16,7 @@ import (
 )
 
 // ErrDatabaseDamaged says that only a backup can help.
-var ErrDatabaseDamaged = errors.New("SQLite finds damage in " + Database)
+var ErrDatabaseDamaged = errors.New(report.MessageDamage)
 
 // CheckDatabase lets SQLite check each ordinary table with its indexes, also the tables that store the full-text index. It does not compare
 // that index with the documents: SQLite calls it malformed if a document has a NUL character, although the server works.
@@ -53,12 +54,33 @@ func CheckTables(ctx context.Context, db Reader, tables []string, progress func(
 	return nil
 }
 
+// IsMalformed says whether an error points to a damaged file. Only CheckDatabase proves the damage, because the
+// full-text index of a healthy file can cause such an error too.
+func IsMalformed(err error) bool {
+	return errors.Is(err, ErrDatabaseDamaged) || hasCode(err, codes.SQLITE_CORRUPT) || hasCode(err, codes.SQLITE_NOTADB)
+}
+
 // asDamage marks an error with which SQLite gives up on a damaged file.
 func asDamage(err error) error {
-	if failure, _ := errors.AsType[*sqlite.Error](err); hasCode(err, codes.SQLITE_CORRUPT) {
+	if failure, failed := errors.AsType[*sqlite.Error](err); failed && IsMalformed(failure) {
 		return fmt.Errorf("%w: %w", ErrDatabaseDamaged, failure)
 	}
 	return err
+}
+
+// CheckRunning is CheckDatabase beside a server.
+func CheckRunning(ctx context.Context, folder string) (err error) {
+	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true)) // SQLite can read beyond the memory of a damaged file.
+	defer func() {
+		if reason := recover(); reason != nil {
+			err = fmt.Errorf("cannot check %s: %v", Database, reason)
+		}
+	}()
+	db, err := OpenRunning(ctx, folder)
+	if err != nil {
+		return asDamage(err)
+	}
+	return errors.Join(CheckDatabase(ctx, db), db.Close())
 }
 
 // CheckLastPage returns an error if the last page of the file is cut off. SQLite reads the missing bytes as zeros.
@@ -73,7 +95,7 @@ func CheckLastPage(ctx context.Context, db Reader) error {
 	}
 	info, err := os.Stat(file)
 	if err == nil && info.Size()%page != 0 {
-		err = fmt.Errorf("the last %d bytes of the file are missing", page-info.Size()%page)
+		err = fmt.Errorf("%w: the last %d bytes of the file are missing", ErrDatabaseDamaged, page-info.Size()%page)
 	}
 	if err != nil {
 		return fmt.Errorf("cannot read %s: %w", Database, err)

@@ -76,7 +76,7 @@ type Start struct {
 	FirstStart int `json:"firstStart,omitempty"`
 	// ReportedStart is the last start in this Pod after which the agent has looked for torn indexes.
 	ReportedStart int `json:"reportedStart,omitempty"`
-	// Prepared is the last status. While the server runs, only its log can change it.
+	// Prepared is the last status. While the server runs, only its log or damage can change it.
 	Prepared *v1alpha1.VolumeStatus `json:"prepared,omitempty"`
 	// Unprotected says why the data may not be protected, although it was intact before the server started.
 	Unprotected string `json:"doubt,omitempty"`
@@ -109,7 +109,10 @@ func (s State) Status() *v1alpha1.VolumeStatus {
 	if s.Prepared == nil {
 		return nil
 	}
-	status := s.Stall.report(report.UnlessAtRisk(*s.Prepared, report.Unprotected(s.Unprotected)))
+	status := report.UnlessAtRisk(*s.Prepared, report.Unprotected(s.Unprotected))
+	if !s.IsDamaged() { // A restart repairs no database.
+		status = s.Stall.report(status)
+	}
 	status.HistoryShortened, status.Compact = s.Log == LogShortened, s.Erased
 	return new(report.WithSuspectVectors(status, s.SuspectVectors))
 }
@@ -129,7 +132,7 @@ func (s State) protected() bool {
 
 // MayAddTables says whether the agent beside the server may add its tables and triggers: it has prepared the start, and found no damage.
 func (s State) MayAddTables() bool {
-	return !s.Record.Running().IsZero() && s.Prepared != nil && s.Prepared.State != v1alpha1.VolumeDatabaseDamaged
+	return !s.Record.Running().IsZero() && s.Prepared != nil && !s.IsDamaged()
 }
 
 // StillOnlyInLog is OnlyInLog, unless an earlier release has set it only because it did not know the version of the server.
@@ -140,7 +143,7 @@ func (s State) StillOnlyInLog() bool {
 
 // IndexesChecked says whether the agent could check the indexes before this Pod's first server.
 func (s State) IndexesChecked() bool {
-	return s.Prepared != nil && s.Prepared.State != v1alpha1.VolumeNotChecked && s.Prepared.State != v1alpha1.VolumeDatabaseDamaged
+	return s.Prepared != nil && s.Prepared.State != v1alpha1.VolumeNotChecked && !s.IsDamaged()
 }
 
 // ServerRestarted says whether the server has started again without a check, given the number of all its starts.

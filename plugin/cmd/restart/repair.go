@@ -17,7 +17,6 @@ import (
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/exit"
-	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/factory"
@@ -103,7 +102,7 @@ func damagedDatabase(deleted types.UID) status.Failure {
 		if found == nil || found.State != chroma.VolumeDatabaseDamaged || v.Pod.GetUID() == deleted {
 			return nil
 		}
-		damage := finding.Finding{Reason: finding.DatabaseDamaged, Detail: found.Message}.With(singlenode.Facts(v.Chroma))
+		damage := singlenode.DamageFinding(v.Chroma, v.Chroma.Status.Backup, found.Message).With(singlenode.Facts(v.Chroma))
 		text := damage.Text()
 		for _, fix := range damage.Fixes() {
 			text += "\n" + fix.String()

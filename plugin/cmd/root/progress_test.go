@@ -83,7 +83,7 @@ func TestRepairFailsWithDamagedDatabase(t *testing.T) {
 		want  string
 	}{
 		"Intact":  {reason: "The check found nothing.", before: damaged, after: intact, want: "Ready"},
-		"Damaged": {reason: "The server is ready all the same.", before: intact, after: damaged, code: exit.Unhealthy, want: "kubectl chroma restore ID --of demo --name demo-restored -n default"},
+		"Damaged": {reason: "The server is ready all the same.", before: intact, after: damaged, code: exit.Unhealthy, want: "kubectl chroma copy demo demo-rescued -n default --all-tenants"},
 		"OldPod":  {reason: "The result of an earlier check does not count.", before: damaged, code: exit.TimedOut, want: "timed out"},
 	}
 	for name, tc := range cases {

@@ -481,6 +481,7 @@ metadata:
       port: 8000
       stdout_tracing: true
     chroma.chromadotnet.org/data-before: '{"dataRecord":"e3779b10-0000-4000-8000-000000000010/0","dataSchema":1}'
+    chroma.chromadotnet.org/needs-data: "true"
     chroma.chromadotnet.org/restore-id: on-create
     chroma.chromadotnet.org/user-hash: 67fbc103b245d3d0
     chroma.chromadotnet.org/wanted-image: docker.io/chromadb/chroma:1.5.9
@@ -661,6 +662,11 @@ spec:
     env:
     - name: CHROMA_RESTORE_ID
       value: 2e2ac0ea-0000-4000-8000-00000000000a/on-create
+    - name: CHROMA_NEEDS_DATA
+      valueFrom:
+        fieldRef:
+          apiVersion: v1
+          fieldPath: metadata.annotations['chroma.chromadotnet.org/needs-data']
     envFrom:
     - secretRef:
         name: team-backup
@@ -694,6 +700,12 @@ spec:
     - --version=chroma=1.5.9
     command:
     - /agent
+    env:
+    - name: CHROMA_NEEDS_DATA
+      valueFrom:
+        fieldRef:
+          apiVersion: v1
+          fieldPath: metadata.annotations['chroma.chromadotnet.org/needs-data']
     image: ghcr.io/function-chroma/function-chroma:v0.1.0
     name: prepare
     resources:
