@@ -146,6 +146,9 @@ type Snapshots struct {
 // no flag, which an older agent would refuse.
 const VariableListedSnapshot = "CHROMA_LISTED_SNAPSHOT"
 
+// VariableReadSnapshot has the ID of a backup to read from the store. Its entry in the list then has ProvenAt.
+const VariableReadSnapshot = "CHROMA_READ_SNAPSHOT"
+
 func (*Snapshots) name() string { return CommandSnapshots }
 
 // CodeOfParser is the exit code of an agent that does not know a command or a flag, because it is too old.

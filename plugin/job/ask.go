@@ -26,9 +26,15 @@ const (
 
 // CreateBrief creates a Job that only answers a question. It gets no retry.
 func CreateBrief(ctx context.Context, client *cluster.Client, job *unstructured.Unstructured) error {
+	return CreateWithin(ctx, client, job, answerTimeout)
+}
+
+// CreateWithin is CreateBrief for an answer that can take another time.
+func CreateWithin(
+	ctx context.Context, client *cluster.Client, job *unstructured.Unstructured, left time.Duration,
+) error {
 	spec, _ := job.Object["spec"].(map[string]any)
 	spec["backoffLimit"], spec["ttlSecondsAfterFinished"] = int64(0), int64(answerLifetime.Seconds())
-	left := answerTimeout
 	if deadline, found := ctx.Deadline(); found {
 		left = min(left, time.Until(deadline))
 	}

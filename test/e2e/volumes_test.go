@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
@@ -72,7 +73,7 @@ func (s *scene) makeVolumesOf(class, size string, count int, nodes ...any) {
 		s.Cleanup(func() {
 			ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
 			defer cancel()
-			if err := s.client.Resource(kindVolume.resource).Delete(ctx, name, metav1.DeleteOptions{}); err != nil {
+			if err := s.client.Resource(kindVolume.resource).Delete(ctx, name, metav1.DeleteOptions{}); err != nil && !apierrors.IsNotFound(err) {
 				s.Errorf("cannot delete a volume: %v", err)
 			}
 		})

@@ -144,7 +144,12 @@ func (i Import) refuseFiles(chosen repository.Chosen) error {
 	if len(first)+len(second) >= longestMessage {
 		second = "Then run kubectl chroma copy with the flags of this restore."
 	}
-	return exit.Errorf(exit.Refused, "%s\n%s", first, second)
+	instead := "\nTo replace all data of a single node instead: " +
+		i.command(append(i.restoreOf(chosen), "--into", i.targetName(), "--replace")...)
+	if len(first)+len(second)+len(instead) >= longestMessage {
+		instead = ""
+	}
+	return exit.Errorf(exit.Refused, "%s\n%s%s", first, second, instead)
 }
 
 func (i Import) restoreAgain(chosen repository.Chosen, flag string) string {

@@ -20,41 +20,12 @@ import (
 // toleratedFailures is how often a restore that is retried without end can fail before the command ends.
 const toleratedFailures = 2
 
-// watch an object until a look at it is done or fails.
-func (o *restoreOptions) watch(
-	ctx context.Context, v *live.View, what string, look func(context.Context, *live.View) (string, bool, error),
-) error {
-	return o.Watch(ctx, o.Timeout, what, func(ctx context.Context) (string, bool, error) {
-		now, err := o.reread(ctx, v)
-		if err != nil {
-			return "", false, err
-		}
-		state, done, err := look(ctx, now)
-		return state, done && err == nil, err
-	})
-}
-
-func (o *restoreOptions) reread(ctx context.Context, v *live.View) (*live.View, error) {
-	object, err := o.Cluster.Get(ctx, v.Object.GroupVersionKind(), v.Namespace(), v.Name())
-	if err != nil {
-		return nil, err
-	}
-	if object.GetUID() != v.Object.GetUID() {
-		return nil, exit.Errorf(exit.Unhealthy, "%s was deleted and created again. %s", change.Name(object), seeStatus(v))
-	}
-	now, err := live.Basis(ctx, o.Cluster, object, o.Now())
-	if err == nil && v.IsClaim() && v.XR != nil { // The status of the claim would be a step back.
-		err = now.CompositeError()
-	}
-	return now, err
-}
-
 func (o *restoreOptions) awaitAcceptance(ctx context.Context, v *live.View, request chroma.RestoreRequest) error {
 	if o.Dry() {
 		return nil
 	}
 	const what = "the function to accept the request"
-	return stillRuns(v, o.watch(ctx, v, what, func(_ context.Context, now *live.View) (string, bool, error) {
+	return stillRuns(v, o.WatchView(ctx, v, what, func(_ context.Context, now *live.View) (string, bool, error) {
 		done, err := accepted(now, request)
 		return cmp.Or(status.Stalled(now), "waiting for "+what), done, err
 	}))
@@ -64,7 +35,7 @@ func (o *restoreOptions) awaitAcceptance(ctx context.Context, v *live.View, requ
 func (o *restoreOptions) follow(ctx context.Context, v *live.View, id string) error {
 	fmt.Fprintln(o.Streams.ErrOut, "The restore goes on if you leave. To follow it later, run the same command.")
 	f := o.newFollower(id)
-	if err := o.watch(ctx, v, "the restore", f.look); err != nil {
+	if err := o.WatchView(ctx, v, "the restore", f.look); err != nil {
 		return stillRuns(v, err)
 	}
 	_, err := fmt.Fprintln(o.Streams.Out, f.result)
@@ -103,7 +74,8 @@ func (f *follower) look(ctx context.Context, v *live.View) (state string, done b
 		return "", false, exit.Errorf(exit.Unhealthy, "another restore has replaced this one. %s", seeStatus(v))
 	}
 	pod := last.Pod
-	if isFilling(v) && f.id != chroma.RestoreFromSource { // The status of a new Chroma shows this progress.
+	// The old Pod can have the log of an earlier restore. The status of a new Chroma shows its progress itself.
+	if isFilling(v) && live.Text(v.Pod, "metadata", "annotations", chroma.AnnotationRestoreID) == f.id {
 		pod = chroma.PodName(v.Name())
 	}
 	waiting := f.log.Print(ctx, v.Namespace(), pod)
@@ -113,7 +85,7 @@ func (f *follower) look(ctx context.Context, v *live.View) (state string, done b
 	}
 	condition := live.ConditionOf(v.Reported(), string(finding.DataRestored))
 	failures := last.Failures
-	if isFilling(v) {
+	if isFilling(v) && !awaitsLoss(v) {
 		failures = max(failures, fillingOf(v).RestartCount)
 	}
 	f.earlier = min(f.earlier, failures)
@@ -156,6 +128,11 @@ func outcome(v *live.View) error {
 
 func isFilling(v *live.View) bool {
 	return v.Restore().Runs() && v.Restore().Phase == chroma.RestoreFilling
+}
+
+// awaitsLoss says whether the Chroma still has the PVC that its restore gives up.
+func awaitsLoss(v *live.View) bool {
+	return v.PVC != nil && string(v.PVC.GetUID()) == currentRequest(v).LostPVC
 }
 
 // fillingOf returns the status of the init container that fills the volume. Without one, it is empty.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -14,6 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/job"
 	"github.com/function-chroma/function-chroma/plugin/job/backups"
 	"github.com/function-chroma/function-chroma/plugin/live"
+	"github.com/function-chroma/function-chroma/plugin/replace"
 	"github.com/function-chroma/function-chroma/plugin/status"
 )
 
@@ -32,7 +34,7 @@ func (o *restoreOptions) restoreInto(ctx context.Context, snapshot string) error
 	}
 	o.Follow = false // The action itself waits.
 	return o.Run(ctx, func(ctx context.Context) (change.Action, error) {
-		v, err := o.readTarget(ctx)
+		v, err := o.readTarget(ctx, snapshot)
 		switch {
 		case err != nil:
 			return change.Action{}, err
@@ -44,24 +46,25 @@ func (o *restoreOptions) restoreInto(ctx context.Context, snapshot string) error
 }
 
 // readTarget returns the object in --into as soon as it can take a request.
-func (o *restoreOptions) readTarget(ctx context.Context) (*live.View, error) {
+func (o *restoreOptions) readTarget(ctx context.Context, snapshot string) (*live.View, error) {
 	client, v, err := live.Either(ctx, o.Factory, o.into)
 	if err != nil {
 		return nil, err
 	}
 	o.Cluster = client
-	if err := obstacle(v); err != nil || v.NextRestoreID() != "" || o.Dry() {
+	if err := o.obstacle(v, snapshot); err != nil || v.NextRestoreID() != "" || o.Dry() {
 		return v, err
 	}
-	err = o.watch(ctx, v, change.Name(v.Object), func(_ context.Context, now *live.View) (string, bool, error) {
+	err = o.WatchView(ctx, v, change.Name(v.Object), func(_ context.Context, now *live.View) (string, bool, error) {
 		v = now
-		return "waiting until Crossplane has reconciled " + change.Name(v.Object), v.NextRestoreID() != "", obstacle(v)
+		state := "waiting until Crossplane has reconciled " + change.Name(v.Object)
+		return state, v.NextRestoreID() != "", o.obstacle(v, snapshot)
 	})
 	return v, err
 }
 
 // obstacle says why the function would not run a restore.
-func obstacle(v *live.View) error {
+func (o *restoreOptions) obstacle(v *live.View, snapshot string) error {
 	name := change.Name(v.Object)
 	switch paused := status.Paused(v); {
 	case v.Object.GetDeletionTimestamp() != nil:
@@ -71,9 +74,14 @@ func obstacle(v *live.View) error {
 	case hasOlderFunction(v.Reported()):
 		return exit.Errorf(exit.Refused, "the function or the definition of %s is too old to run a restore, "+
 			"so nothing was changed. %s", name, upgradeFunction)
-	case v.SingleNode() && v.Chroma.Spec.Hibernate:
+	case o.replace && !v.SingleNode():
+		return exit.Errorf(exit.Usage, "--replace is for the volume of a single node, and %s is none. "+
+			"To bring its records back, use --only-missing or --overwrite", name)
+	case o.replace && v.CompositeError() != nil: // The status of a claim can be older than that of its composite.
+		return fmt.Errorf("cannot read the current state of %s, so nothing was changed: %w", name, v.CompositeError())
+	case v.SingleNode() && v.Chroma.Spec.Hibernate && !o.replace && !o.cancel:
 		return exit.Errorf(exit.Refused, "the server of %s is stopped, and the restore writes to it. "+
-			"To start the server: kubectl chroma wake %s", name, change.Arguments(v.Object))
+			"To start the server: kubectl chroma wake %s\n%s", name, change.Arguments(v.Object), o.orReplace(v, snapshot))
 	case len(v.RemoteValds()) > 0:
 		return exit.Errorf(exit.Refused, "%s delivers its Vald through Objects, so no Pod here can reach it. "+
 			"Restore into a ValdOperatorRelease with the delivery Local", name)
@@ -81,76 +89,110 @@ func obstacle(v *live.View) error {
 	return nil
 }
 
+const runsAlready = "this restore runs already"
+
+// intoCommand restores the backup of this command into a Chroma.
+func (o *restoreOptions) intoCommand(object *unstructured.Unstructured, snapshot string) string {
+	words := []string{"kubectl chroma restore", snapshot, "--into", object.GetName(), "-n", object.GetNamespace()}
+	flags := [][2]string{{"--at", o.at}, {"--of", o.of}, {"--secret", o.secret}, {"--service-account", o.account}}
+	for _, flag := range flags {
+		if flag[1] != "" {
+			words = append(words, flag[:]...)
+		}
+	}
+	return strings.Join(words, " ")
+}
+
+// orReplace names the command that works in every state of a single node.
+func (o *restoreOptions) orReplace(v *live.View, snapshot string) string {
+	return "To replace the volume and all its data with the backup: " + o.replaceCommand(v.Object, snapshot)
+}
+
+// decideInto chooses between a new volume and a restore into what the object has.
 func (o *restoreOptions) decideInto(ctx context.Context, v *live.View, snapshot string) (change.Action, error) {
-	action, name, current := change.Action{UID: v.Object.GetUID()}, change.Name(v.Object), currentRequest(v)
 	request, err := o.requestFor(ctx, v, snapshot)
 	if err != nil {
-		return action, err
+		return change.Action{}, err
 	}
-	lost, err := o.lostVolume(ctx, v)
+	if !v.SingleNode() {
+		return o.decideInPlace(v, request)
+	}
+	r, err := o.newReplacement(ctx, v, request)
+	switch {
+	case err != nil:
+		return change.Action{}, err
+	case (r.loss != "" || isFilling(v)) && !isWhole(request):
+		return change.Action{}, exit.Errorf(exit.Refused, "%s needs a whole backup for its new volume. "+
+			"Omit --only-missing, --overwrite, and the flags that choose or rename", change.Name(v.Object))
+	case o.replace, r.loss != "":
+		return r.decide(ctx)
+	}
+	repeats, err := r.repeats(ctx)
 	if err != nil {
-		return action, err
+		return change.Action{}, err
 	}
-	if fills := lost != nil || isFilling(v); fills && !isWhole(request) {
-		return action, exit.Errorf(exit.Refused, "%s needs a whole backup for its new volume. "+
-			"Omit --only-missing, --overwrite, and the flags that choose or rename", name)
+	if repeats {
+		request = currentRequest(v)
 	}
-	if request, action.Explanation, err = o.forNewVolume(ctx, v, lost, request); err != nil {
-		return action, err
-	}
-	if isOwn(v, request) && (o.chosen == nil || !o.chosen.isListed) {
-		action.Notes = stepsNotes(v.Object, snapshot)
+	return o.decideInPlace(v, request)
+}
+
+func (o *restoreOptions) decideInPlace(v *live.View, request chroma.RestoreRequest) (change.Action, error) {
+	action, name, current := change.Action{UID: v.Object.GetUID()}, change.Name(v.Object), currentRequest(v)
+	if isOwn(v, request) {
+		action.Notes = stepsNotes(v.Object, request.Snapshot)
 	}
 	isSent := current.ID != "" && isSame(current, request)
 	switch {
 	case isSent:
-		request, action.Notes = current, []string{"this restore runs already"}
-	case lost == nil && v.Restore().AwaitsServer():
-		return action, exit.Errorf(exit.Refused, "the restore of %s only waits for the server to start. %s\n"+
-			"If the server cannot start on this data, delete the volume, and run the command again: "+
-			"kubectl delete -n %s pvc/%s pod/%s",
-			name, seeStatus(v), v.Namespace(), chroma.PVCName(v.Name()), chroma.PodName(v.Name()))
+		request, action.Notes = current, []string{runsAlready}
+	case v.Restore().AwaitsServer():
+		return action, exit.Errorf(exit.Refused, "the restore of %s only waits for the server to start. %s\n%s",
+			name, seeStatus(v), o.orReplace(v, request.Snapshot))
 	case current.ID != "":
 		action.Question = fmt.Sprintf("Stop the running restore (%s) of %s, and start this one? "+
 			"The records that it has written stay.", current.ID, name)
 	}
-	switch {
-	case lost != nil && (!isSent || lost.hasPVC()):
-		action.Question += fmt.Sprintf(" Fill a new volume of %s from this backup?", name)
-	case o.overwrite && !isSent:
-		action.Question += fmt.Sprintf(" Overwrite the records of %s that differ from the backup? "+
-			"Their later changes are lost.", name)
+	if o.overwrite && !isSent {
+		action.Question = strings.TrimSpace(action.Question + fmt.Sprintf(
+			" Overwrite the records of %s that differ from the backup? Their later changes are lost.", name))
 	}
-	action.Question = strings.TrimSpace(action.Question)
-	action.Write = func(ctx context.Context) error { return o.runInto(ctx, v, lost, request, isSent) }
+	if v.SingleNode() && !replace.Serves(v) && !isFilling(v) {
+		action.Notes = append(action.Notes,
+			"this restore waits for the server, which is not ready. "+o.orReplace(v, request.Snapshot))
+	}
+	action.Write = func(ctx context.Context) error { return o.runInPlace(ctx, v, request, isSent) }
 	return action, nil
 }
 
-// runInto has an order in which the same command can continue after each step. The lost volume can be nil.
-func (o *restoreOptions) runInto(
-	ctx context.Context, v *live.View, lost *lostVolume, request chroma.RestoreRequest, isSent bool,
+func (o *restoreOptions) runInPlace(
+	ctx context.Context, v *live.View, request chroma.RestoreRequest, isSent bool,
 ) error {
-	if err := o.retain(ctx, lost); err != nil {
+	if err := o.submit(ctx, v, request, isSent); err != nil || o.Dry() {
 		return err
 	}
-	if !isSent {
-		if vald, _ := v.LocalVald(ctx, o.Cluster); vald != nil { // Without its Pods, the user gets a warning.
-			if err := vald.RefuseOtherIndex(o.Streams.ErrOut, vald.Agents(ctx, o.Cluster), change.Name(v.Object)); err != nil {
-				return err
-			}
-		}
-		o.warnOfPolicies(ctx, v, request)
-		if err := o.send(ctx, v, request); err != nil {
+	err := o.follow(ctx, v, request.ID)
+	if v.SingleNode() && exit.CodeOf(err) == exit.Refused && !strings.Contains(err.Error(), "--replace") {
+		return fmt.Errorf("%w\n%s", err, o.orReplace(v, request.Snapshot))
+	}
+	return err
+}
+
+// submit a request unless an earlier run has sent it, and wait until the function has accepted it.
+func (o *restoreOptions) submit(ctx context.Context, v *live.View, request chroma.RestoreRequest, isSent bool) error {
+	if isSent {
+		return o.awaitAcceptance(ctx, v, request)
+	}
+	if vald, _ := v.LocalVald(ctx, o.Cluster); vald != nil { // Without its Pods, the user gets a warning.
+		if err := vald.RefuseOtherIndex(o.Streams.ErrOut, vald.Agents(ctx, o.Cluster), change.Name(v.Object)); err != nil {
 			return err
 		}
 	}
-	if err := o.awaitAcceptance(ctx, v, request); err != nil {
+	o.warnOfPolicies(ctx, v, request)
+	if err := o.send(ctx, v, request); err != nil {
 		return err
 	}
-	if err := o.release(ctx, v, lost); err != nil || o.Dry() {
-		return err
-	}
-	return o.follow(ctx, v, request.ID)
+	return o.awaitAcceptance(ctx, v, request)
 }
 
 func (o *restoreOptions) decideCancel(v *live.View) change.Action {

@@ -18,7 +18,6 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/job"
-	"github.com/function-chroma/function-chroma/plugin/job/backups"
 	"github.com/function-chroma/function-chroma/plugin/live"
 	"github.com/function-chroma/function-chroma/plugin/live/target"
 )
@@ -26,7 +25,7 @@ import (
 type restoreOptions struct {
 	change.Options
 	name, into, of, secret, account, size, at, image string
-	onlyMissing, overwrite, cancel                   bool
+	onlyMissing, overwrite, cancel, replace          bool
 	choice                                           job.Choice
 	// chosen is the backup for a new volume. It is nil until the backups were listed.
 	chosen *chosenBackup
@@ -50,10 +49,9 @@ use the steps of a continuous backup. The ID of a full backup leaves them out.
 As a new Chroma: --name creates a single node. If the original is still in the namespace, the new Chroma gets its
 settings, except for spec.service and spec.backup, and both accept the same tokens. The restore then has the
 ServiceAccount, the labels and the annotations of its backups. Otherwise the new Chroma gets the defaults, without
-spec.access. To go back after an upgrade, name a backup from before the upgrade, and the old version with --image.
-A version alone keeps the repository of the image.
+spec.access. --image chooses another version. A version alone keeps the repository of the image.
 
-To a second: with --at, the new Chroma gets the records as they were at the end of that second. If the time is newer
+To a second: with --at, the new volume gets the records as they were at the end of that second. If the time is newer
 than the last backup or step, the command backs up the running Chroma first. It never restores another time.
 
 Into a running server: --into takes a Chroma of any mode, or a ValdOperatorRelease as vor/NAME, and always waits. It
@@ -62,15 +60,19 @@ alone, it refuses only records that differ. It deletes no record. Run the comman
 again to follow a restore, or to continue a failed one. --cancel ends a restore: the object then serves and
 backs up the data that it has.
 
-After a lost disk: if the PVC of a single node is lost, or the Node of its volume is gone, --into fills a new volume.
-It first says which writes are lost, and asks. It deletes the old PVC, but keeps its PersistentVolume.
+In place: --into with --replace gives a single node a new volume with the backup, whatever has happened to the old
+one. It reads the backup and asks before it stops anything, and a working server saves its last writes. It deletes the
+old PVC, but keeps its PersistentVolume, and says how to return to it. The restored data becomes the latest backup.
+After an interruption, run the same command. If the PVC or the Node of a local volume is gone, --into alone also fills
+a new volume.
 
 Backups with the method API have records instead of files: those of a distributed Chroma, of a Vald, or of a single
 node with an unknown data format. They cannot restore to a second. If the original shows this method, the command
 waits without --wait. Of a distributed Chroma, a new Chroma gets only spec.access and the placement.`,
 		Example: `  kubectl chroma restore latest --of demo --name demo-copy --wait
   kubectl chroma restore --of demo --at 2025-12-18T09:41:07Z --name good --wait
-  kubectl chroma restore 1a2b3c4d --of demo --name before --image 1.4.1
+  kubectl chroma restore latest --into demo --replace
+  kubectl chroma restore --at 10m --into demo --replace
   kubectl chroma restore latest --into vor/demo --only-missing
   # After the namespace was lost. Create the Secret demo-backup first.
   kubectl chroma restore latest --of apps/demo --name demo -n new`,
@@ -96,14 +98,13 @@ waits without --wait. Of a distributed Chroma, a new Chroma gets only spec.acces
 			if command.Flags().Changed("agent-image") {
 				fmt.Fprintln(o.Streams.ErrOut, "note: --agent-image has no effect, because the function runs the restore")
 			}
-			if command.Flags().Changed("into") {
-				if command.Flags().Changed("at") {
-					return exit.Errorf(exit.Usage, "--at does not work with --into: %s", noHistory)
-				}
-				return o.restoreInto(command.Context(), snapshot)
-			}
 			if command.Flags().Changed("at") { // An empty value must not restore the latest backup.
-				return o.restoreAt(command.Context(), snapshot)
+				if err := o.readMoment(snapshot); err != nil {
+					return err
+				}
+			}
+			if command.Flags().Changed("into") {
+				return o.restoreInto(command.Context(), snapshot)
 			}
 			return o.restore(command.Context(), snapshot)
 		},
@@ -127,7 +128,8 @@ func (o *restoreOptions) addFlags(command *cobra.Command) {
 	flags.BoolVar(&o.onlyMissing, "only-missing", false, "write only the records that the target lacks")
 	flags.BoolVar(&o.overwrite, "overwrite", false, "also overwrite records that differ")
 	flags.BoolVar(&o.cancel, "cancel", false, "end the restore of the object in --into")
-	command.MarkFlagsMutuallyExclusive("name", "only-missing", "overwrite", "cancel")
+	flags.BoolVar(&o.replace, "replace", false, "give a single node a new volume with the backup")
+	command.MarkFlagsMutuallyExclusive("name", "only-missing", "overwrite", "cancel", "replace")
 	for _, name := range []string{"of", "secret", "service-account"} {
 		command.MarkFlagsMutuallyExclusive("cancel", name)
 	}
@@ -139,13 +141,16 @@ func (o *restoreOptions) addFlags(command *cobra.Command) {
 	for _, name := range choice {
 		command.MarkFlagsMutuallyExclusive("name", name)
 		command.MarkFlagsMutuallyExclusive("cancel", name)
+		command.MarkFlagsMutuallyExclusive("replace", name)
 	}
 	o.AddFollowFlags(flags)
 	o.AddFlags(flags)
 	factory.Arrange(flags,
 		factory.Section{Title: "Which backup", Flags: []string{"of", "at", "secret", "service-account"}},
 		factory.Section{Title: "As a new Chroma", Flags: []string{"name", "size", "image"}},
-		factory.Section{Title: "Into a Chroma or Vald", Flags: []string{"into", "only-missing", "overwrite", "cancel"}},
+		factory.Section{
+			Title: "Into a Chroma or Vald", Flags: []string{"into", "replace", "only-missing", "overwrite", "cancel"},
+		},
 		factory.Section{Title: "With --into, choose and rename collections", Flags: choice},
 	)
 }
@@ -154,14 +159,15 @@ func (o *restoreOptions) restore(ctx context.Context, snapshot string) error {
 	return o.Run(ctx, func(ctx context.Context) (change.Action, error) { return o.decide(ctx, snapshot) })
 }
 
-// restoreAt restores to the time in --at.
-func (o *restoreOptions) restoreAt(ctx context.Context, snapshot string) error {
-	at, err := parseMoment(o.at, o.Now())
-	if err != nil {
-		return err
+// readMoment reads --at.
+func (o *restoreOptions) readMoment(snapshot string) error {
+	if o.name == "" && !o.replace {
+		return exit.Errorf(exit.Usage, "--at does not work with --into alone: %s. "+
+			"To give a single node a new volume with the data of that time, add --replace", noHistory)
 	}
+	at, err := parseMoment(o.at, o.Now())
 	o.rewind = &rewind{Options: &o.Options, at: at, snapshot: snapshot}
-	return o.restore(ctx, snapshot)
+	return err
 }
 
 func (o *restoreOptions) decide(ctx context.Context, snapshot string) (change.Action, error) {
@@ -224,35 +230,22 @@ func (o *restoreOptions) decide(ctx context.Context, snapshot string) (change.Ac
 
 // checkName refuses the name of a Chroma or a PVC that exists.
 func (o *restoreOptions) checkName(ctx context.Context, namespace, snapshot string) error {
-	into := fmt.Sprintf(", or restore into this Chroma: kubectl chroma restore %s --into %s -n %s",
-		snapshot, o.name, namespace)
-	for _, flag := range [][2]string{{"--of", o.of}, {"--secret", o.secret}, {"--service-account", o.account}} {
-		if flag[1] != "" {
-			into += " " + flag[0] + " " + flag[1]
-		}
-	}
-	if o.rewind != nil {
-		into = ""
-	}
+	into := ""
 	found, err := o.Cluster.Find(ctx, cluster.Chroma(), namespace, o.name)
-	if err == nil && found == nil {
-		into = ""
+	switch {
+	case err != nil:
+	case found == nil:
 		found, err = o.Cluster.Find(ctx, cluster.PersistentVolumeClaim(), namespace, chroma.PVCName(o.name))
+	case !isDistributed(found):
+		into = ", or replace all data of this Chroma: " + o.replaceCommand(found, snapshot)
+	case o.rewind == nil:
+		into = ", or restore into this Chroma: " + o.intoCommand(found, snapshot)
 	}
 	if found == nil {
 		return err
 	}
-	if cmp.Or(o.of, o.name) == o.name && refusesOwnBackup(found) {
-		into = fmt.Sprintf(", with --of %s. Then kubectl chroma copy --only-missing adds the missing records", o.name)
-	}
 	return exit.Errorf(exit.Refused, "%s %s exists, and --name never restores over existing data: choose another name%s",
 		found.GetKind(), found.GetName(), into)
-}
-
-// refusesOwnBackup says whether --into would fail, because files cannot be restored into a running server.
-func refusesOwnBackup(object *unstructured.Unstructured) bool {
-	last := live.BackupsOf(object).Complete
-	return last != nil && !backups.ThroughAPI(last) && live.ConditionOf(object, "Ready").Status == "True"
 }
 
 // setImage of the new Chroma, if the flag has one. The original can be nil.

@@ -6,10 +6,8 @@ import (
 	"net/http"
 	"path"
 	"slices"
-	"strings"
 	"time"
 
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -161,10 +159,7 @@ func runs(v *live.View) bool {
 
 // backUp the source after the time has passed. The backup deletes no earlier one, which can be the only one with a deleted collection.
 func (r *rewind) backUp(ctx context.Context, v *live.View) (*chroma.BackupStatus, error) {
-	job, err := backups.JobOf(ctx, r.Options, v, func(job *batchv1.Job) {
-		agent := &job.Spec.Template.Spec.Containers[0]
-		agent.Args = slices.DeleteFunc(agent.Args, func(argument string) bool { return strings.HasPrefix(argument, "--keep=") })
-	})
+	job, err := backups.JobOf(ctx, r.Options, v, backups.WithoutRetention)
 	if err != nil {
 		return nil, err
 	}

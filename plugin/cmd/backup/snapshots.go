@@ -102,7 +102,13 @@ func runListing(
 	if err := job.CreateBrief(ctx, o.Cluster, object); err != nil {
 		return nil, err
 	}
-	pod, _, err := backups.Await(ctx, o, object, timeout, "the Job that lists the backups")
+	return awaitListing(ctx, o, object, timeout, "the Job that lists the backups")
+}
+
+func awaitListing(
+	ctx context.Context, o *change.Options, object *unstructured.Unstructured, timeout time.Duration, what string,
+) ([]chroma.BackupStatus, error) {
+	pod, _, err := backups.Await(ctx, o, object, timeout, what)
 	if err != nil {
 		return nil, err
 	}

@@ -62,7 +62,7 @@ func TestRestoreKeepsStrandedVolume(t *testing.T) {
 	r := stranded(t)
 	r.run(intoDemo, exit.Usage, "", "deletes PVC demo-1", "stays with its data")
 	r.fault = fixture.Forbid("/persistentvolumes/")
-	r.run(line, exit.Refused, "", "kubectl patch pv pvc-")
+	r.run(line, exit.Refused, "", "administrator", "restore latest --into demo -n default --replace")
 	r.fault = fixture.Writing(fixture.Forbid("/persistentvolumes/"))
 	r.run(line, exit.Refused, "", "kubectl patch pv pvc-")
 	r.fault = fixture.Writing(func(w http.ResponseWriter, request *http.Request) bool { // A webhook undoes the patch.
@@ -111,6 +111,9 @@ func TestOnlyLostVolumeIsReplaced(t *testing.T) {
 	ofPV := func(fields string) func(*fixture.Server) {
 		return set("PersistentVolume", live.Text(pvc, "spec", "volumeName"), fields)
 	}
+	onlyWith := func(label string) func(*fixture.Server) {
+		return ofPV(`{spec: {nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: ` + label + `, operator: In, values: [a]}]}]}}}}`)
+	}
 	lost := ofPVC(`{status: {phase: Lost}}`)
 	for name, tc := range map[string]struct {
 		before func(*fixture.Server)
@@ -120,6 +123,10 @@ func TestOnlyLostVolumeIsReplaced(t *testing.T) {
 		"OutOfService": {node(`{key: node.kubernetes.io/out-of-service}`), replaced},
 		"NotReady":     {node(`{key: node.kubernetes.io/unreachable}`), kept},
 		"AnyNode":      {ofPV(`{spec: {nodeAffinity: null}}`), kept},
+		"EmptyZone":    {onlyWith("topology.kubernetes.io/zone"), kept},
+		"EmptyPool":    {onlyWith("karpenter.sh/nodepool"), kept},
+		"Hostname":     {onlyWith("kubernetes.io/hostname"), replaced},
+		"LocalDriver":  {onlyWith("topology.topolvm.io/node"), replaced},
 		"PhaseLost":    {inTurn(lost, node("")), replaced},
 		"VolumeGone":   {inTurn(lost, ofPV(`{metadata: {name: other}}`)), "chromas persistentvolumeclaims"},
 		"OthersVolume": {inTurn(lost, ofPV(`{spec: {claimRef: {uid: other}}}`)), "chromas persistentvolumeclaims"},

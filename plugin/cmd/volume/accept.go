@@ -16,6 +16,8 @@ import (
 type acceptOptions struct {
 	change.Options
 	empty bool
+	// retained is the name of a PersistentVolume.
+	retained string
 	// key of the annotation, if the function reads both.
 	key string
 }
@@ -25,24 +27,34 @@ func NewAccept(f factory.Factory, key string) *cobra.Command {
 	o := &acceptOptions{Options: change.Options{Factory: f}, key: key}
 	command := o.Command(&cobra.Command{
 		Use:   "accept NAME",
-		Short: "Choose the PVC for a Chroma whose PVC was lost",
+		Short: "Choose the PVC after a loss, or return to a retained volume",
 		Long: `Choose the PVC for a Chroma whose PVC was lost. No server starts before that.
 
 Without --new, the Chroma uses the PVC that now has the name of the lost PVC, for example a PVC that you restored from a
 snapshot. With --new, the Chroma starts with an empty PVC, without the lost data. --new needs the name to be free: delete
-an existing PVC first.`,
+an existing PVC first.
+
+With --volume, the Chroma returns to a PersistentVolume that restore --replace has retained. The command stops the server,
+and retains its volume too. It ends with a backup, so that the returned data is the latest. After an interruption, run the
+same command.`,
 		Example: `  # Use the PVC that was restored under the old name
   kubectl chroma volume accept demo
 
   # Start again without the data
-  kubectl chroma volume accept demo --new`,
+  kubectl chroma volume accept demo --new
+
+  # Undo restore --replace, which has printed the name of the volume
+  kubectl chroma volume accept demo --volume pvc-1a2b3c4d`,
 	}, o.decide)
 	command.Flags().BoolVar(&o.empty, "new", false, "start with an empty PVC")
+	command.Flags().StringVar(&o.retained, "volume", "", "`name` of a retained PersistentVolume to return to")
+	command.Flags().DurationVar(&o.Timeout, "timeout", 0, "how long each step of --volume waits; 0 means no limit")
+	command.MarkFlagsMutuallyExclusive("new", "volume")
 	return command
 }
 
 // decide which PVC to accept. The function keeps the annotation, so a value that does not apply now could apply later.
-func (o *acceptOptions) decide(_ context.Context, v *live.View) (change.Action, error) {
+func (o *acceptOptions) decide(ctx context.Context, v *live.View) (change.Action, error) {
 	refuse := func(format string, args ...any) (change.Action, error) {
 		return change.Action{}, exit.Errorf(exit.Refused, format, args...)
 	}
@@ -54,6 +66,8 @@ func (o *acceptOptions) decide(_ context.Context, v *live.View) (change.Action, 
 		return refuse("%s has not used a PVC yet, so there is nothing to accept", name)
 	case v.PVCError != nil:
 		return change.Action{}, fmt.Errorf("cannot tell whether PVC %s is lost, so nothing was changed: %w", pvc, v.PVCError)
+	case o.retained != "":
+		return o.decideReturn(ctx, v)
 	case v.PVC != nil && string(v.PVC.GetUID()) == lost:
 		return refuse("PVC %s holds the data of %s: it is not lost", pvc, name)
 	case v.PVC != nil && v.PVC.GetDeletionTimestamp() != nil:

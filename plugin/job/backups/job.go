@@ -6,6 +6,8 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
@@ -63,6 +65,14 @@ func JobOf(
 			edit(job)
 		}
 	}), nil
+}
+
+// WithoutRetention is a change for JobOf. The backup then deletes no earlier one.
+func WithoutRetention(job *batchv1.Job) {
+	agent := &job.Spec.Template.Spec.Containers[0]
+	agent.Args = slices.DeleteFunc(agent.Args, func(argument string) bool {
+		return strings.HasPrefix(argument, "--keep=")
+	})
 }
 
 // CronJobOf the backups of a Chroma or a ValdOperatorRelease.

@@ -226,7 +226,11 @@ func Commands() []Command {
 		{"upgrade plan", both(append(upgrading(decided(deciding())), like("list", groupChroma, "chromas")), vald())},
 		{"wake", firm(append(reading(), patch), getXChromas)},
 		{"version", []Rule{like("list", groupPackages, "functions")}},
-		{"volume accept", firm(append(reading(), patch), getPVCs, getXChromas)},
+		{"volume accept", firm(append(reading(), patch,
+			like("get", "", "persistentvolumes"), like("patch", "", "persistentvolumes"), like("delete", "", "pods"),
+			like("create", "", "persistentvolumeclaims"), like("delete", "", "persistentvolumeclaims"),
+			like("create", "batch", "jobs"), like("get", "batch", "jobs"), like("list", "", "pods"), like("list", "", "events"),
+		), getPVCs, getXChromas)},
 		{"volume adopt", []Rule{
 			need("get", "", "persistentvolumeclaims"), need("patch", "", "persistentvolumeclaims"), need("list", groupChroma, "chromas"),
 			need("list", groupProvider, "objects"), need("list", "", "pods"),

@@ -1,0 +1,97 @@
+package backup
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/utils/ptr"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/plugin/change"
+	"github.com/function-chroma/function-chroma/plugin/job/backups"
+	"github.com/function-chroma/function-chroma/plugin/live"
+	"github.com/function-chroma/function-chroma/plugin/replace"
+	"github.com/function-chroma/function-chroma/plugin/terminal"
+)
+
+// question before a replacement.
+func (r *replacement) question() string {
+	name := change.Name(r.view.Object)
+	if !r.replace || r.chosen == nil {
+		return fmt.Sprintf("Fill a new volume of %s from this backup?", name)
+	}
+	when := live.Timestamp(ptr.Deref(r.request.At, r.chosen.Time).Time)
+	if r.canGrow() {
+		when += " or later"
+	}
+	return fmt.Sprintf("Replace the volume of %s, and return to the data of %s?", name, when)
+}
+
+// canGrow says whether the ID of the chosen backup can get more steps until the server stops.
+func (r *replacement) canGrow() bool {
+	return r.request.At == nil && r.chosen.Continues != "" && r.chosen.isLast && isOwn(r.view, r.request) &&
+		live.BackupsOf(r.view.Object).IsContinuous() && replace.Serves(r.view)
+}
+
+// explanation says what the user gets, and what the user gives up.
+func (r *replacement) explanation(warnings []string) string {
+	lines := []string{r.loss}
+	if r.chosen == nil {
+		lines = append(lines, "Without --dry-run, the command first chooses and checks the backup, and says its time.")
+	} else {
+		lines = append(lines, r.returningData(), r.chosen.aboutSteps, string(r.chosen.proof))
+		lines = append(lines, r.chosen.warnings()...)
+	}
+	lines = append(lines, warnings...)
+	current := currentRequest(r.view).ID
+	if current != "" && current != chroma.RestoreEmptied && !r.isSent {
+		lines = append(lines, fmt.Sprintf("This stops the running restore (%s).", current))
+	}
+	if r.replace {
+		lines = append(lines, replace.LastWritesOf(r.view).String())
+	}
+	if r.view.Chroma.Spec.Hibernate {
+		lines = append(lines, "A server runs for the restore, without clients. The Chroma then hibernates again.")
+	}
+	lines = append(lines, r.old.Fate()...)
+	return strings.Join(slices.DeleteFunc(lines, func(line string) bool { return line == "" }), "\n")
+}
+
+func (r *replacement) returningData() string {
+	chosen := r.chosen
+	if r.request.At != nil {
+		return fmt.Sprintf("A new volume gets the records as they were at %s, from the backup %.8s.",
+			live.Timestamp(r.request.At.Time), chosen.Snapshot)
+	}
+	text := fmt.Sprintf("A new volume gets the backup %.8s, which has %s.\n",
+		chosen.Snapshot, backups.Contents(backups.OwnerOf(r.view.Object), *chosen.BackupStatus))
+	switch {
+	case r.canGrow():
+		return text + "The continuous backup adds steps to it until the server stops. To undo writes, use --at."
+	case r.replace:
+		text += "It lacks all writes after " + live.Timestamp(chosen.Time.Time) + "."
+	default:
+		text += "All writes after " + live.Timestamp(chosen.Time.Time) + " are lost."
+	}
+	if chosen.Continues != "" {
+		return text + fmt.Sprintf(" That is the time of the last step after the full backup %.8s.", chosen.Continues)
+	}
+	// Older agents stored the time when the data was already read.
+	if !matches(r.view.Chroma.Status.Backup, chosen.Snapshot) {
+		text += " Writes during that backup can be lost too."
+	}
+	return text
+}
+
+func (c *chosenBackup) warnings() (lines []string) {
+	if len(c.IncompleteCollections()) > 0 {
+		lines = append(lines, "Warning: the backup "+backups.Lacks(c.BackupStatus)+".")
+	}
+	for _, text := range slices.Compact([]string{c.Warnings(), c.full.Warnings()}) {
+		if text != "" {
+			lines = append(lines, "Warning: "+terminal.Escape(text))
+		}
+	}
+	return lines
+}

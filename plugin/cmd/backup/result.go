@@ -1,0 +1,100 @@
+package backup
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/cluster"
+	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/plugin/change"
+	"github.com/function-chroma/function-chroma/plugin/live"
+	"github.com/function-chroma/function-chroma/plugin/replace"
+	"github.com/function-chroma/function-chroma/plugin/status"
+)
+
+// resume follows a replacement whose old PVC an earlier run has deleted.
+func (r *replacement) resume(intent replace.Intent, stage replace.Stage) change.Action {
+	last := r.view.Restore()
+	r.request = live.RestoreRequest(last.Request)
+	action := change.Action{Notes: []string{runsAlready}}
+	if stage == replace.Ended {
+		action.Notes = []string{"the same command has replaced the volume at " + live.Timestamp(last.Time.Time) +
+			", so this run only prints the result. To replace the volume once more, run it again"}
+	}
+	if r.Dry() {
+		return action
+	}
+	action.Write = func(ctx context.Context) error {
+		if intent.Volume != "" {
+			pv, _ := r.Cluster.Find(ctx, cluster.PersistentVolume(), "", intent.Volume) // The first run had the advice too.
+			fmt.Fprint(r.Streams.Out, replace.Volume{PV: pv}.Advice(r.view.Object))
+		}
+		return r.finish(ctx)
+	}
+	return action
+}
+
+// finish follows the restore and the backup of its data, and prints where the old and the new data are.
+func (r *replacement) finish(ctx context.Context) error {
+	if err := r.follow(ctx, r.view, r.request.ID); err != nil || !r.replace {
+		return err
+	}
+	const what = "the backup of the restored data"
+	err := r.WatchView(ctx, r.view, what, func(_ context.Context, now *live.View) (string, bool, error) {
+		r.view = now
+		switch last := now.Restore(); {
+		case last == nil, last.ID != r.request.ID:
+			return "", false, exit.Errorf(exit.Unhealthy, "another restore has replaced this one. %s", seeStatus(now))
+		case last.AwaitsBackup():
+			return cmp.Or(status.Stalled(now), "waiting for "+what+", in Job "+chroma.ReplacementBackupName(now.Name())),
+				false, nil
+		}
+		server := live.ConditionOf(now.Reported(), string(finding.ServerReady))
+		return cmp.Or(status.Stalled(now), server.Message), replace.IsSettled(now), nil
+	})
+	if err != nil {
+		return fmt.Errorf("%w\nThe data is restored. To continue, run the same command", err)
+	}
+	r.printAbandoned(ctx)
+	return errors.Join(r.printLatest(), replace.Intent{}.Store(ctx, &r.Options, r.view.Object))
+}
+
+// printLatest returns an error if the next disaster would bring the abandoned data back.
+func (r *replacement) printLatest() error {
+	v, text := r.view, "The restored data is backed up, so it is now latest."
+	saved := v.Chroma.Status.Backup
+	isSavedSince := saved != nil && saved.Time.After(v.Restore().Time.Time)
+	switch {
+	case v.Chroma.Spec.Backup == nil:
+		text = "The restored data is not backed up, because the Chroma has no spec.backup. So latest is unchanged."
+	case v.Restore().Replacement != chroma.ReplacementBackedUp && !isSavedSince:
+		return replace.NotLatest(v, errors.New("its backup has failed"))
+	}
+	_, err := fmt.Fprintln(r.Streams.Out, text)
+	return err
+}
+
+// printAbandoned names the last backup of the old volume. Its server was gone before the new PVC was created.
+func (r *replacement) printAbandoned(ctx context.Context) {
+	v := r.view
+	if v.Chroma.Spec.Backup == nil || v.PVC == nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, listTimeout)
+	defer cancel()
+	all, err := snapshotsOf(ctx, &r.Options, v, r.Timeout)
+	switch last := replace.Abandoned(all, ownerUID(v), v.PVC.GetCreationTimestamp().Time); {
+	case err != nil:
+		fmt.Fprintf(r.Streams.ErrOut, "note: cannot name the backup with the abandoned writes: %v\n"+
+			"To look for it: kubectl chroma backup list %s\n", err, change.Arguments(v.Object))
+	case last == nil, last.Snapshot == r.request.Snapshot && r.request.At == nil:
+		fmt.Fprintln(r.Streams.Out, "No backup has later writes of the old volume.")
+	default:
+		fmt.Fprintf(r.Streams.Out, "The backup %.8s has the abandoned writes until %s.\n",
+			last.Snapshot, live.Timestamp(last.Time.Time))
+	}
+}

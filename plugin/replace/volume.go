@@ -1,0 +1,139 @@
+// Package replace has the rules for giving a single node another volume: what becomes of the old volume and of the last
+// writes, which backup suits the new one, and where an interrupted command continues.
+package replace
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/function-chroma/function-chroma/internal/cluster"
+	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/plugin/change"
+	"github.com/function-chroma/function-chroma/plugin/live"
+)
+
+// A Volume is what a single node gives up.
+type Volume struct {
+	// PVC and PV are nil if they do not exist.
+	PVC, PV *unstructured.Unstructured
+}
+
+// VolumeOf a PVC, which can be nil.
+func VolumeOf(ctx context.Context, client *cluster.Client, pvc *unstructured.Unstructured) (Volume, error) {
+	volume, name := Volume{PVC: pvc}, live.Text(pvc, "spec", "volumeName")
+	if name == "" {
+		return volume, nil
+	}
+	pv, err := client.Find(ctx, cluster.PersistentVolume(), "", name)
+	// The deletion of this PVC does nothing to the volume of another one.
+	owner := live.Text(pv, "spec", "claimRef", "uid")
+	if owner == "" || owner == string(pvc.GetUID()) {
+		volume.PV = pv
+	}
+	return volume, err
+}
+
+// NeedsAdministrator is the refusal for a user who lacks a permission, usually one on PersistentVolumes.
+func NeedsAdministrator(cause error, command string) error {
+	return exit.Errorf(exit.Refused, "the volume was not replaced: %w\n"+
+		"Ask an administrator for this permission, or to run:\n  %s", cause, command)
+}
+
+// HasPVC says whether the PVC has yet to be deleted.
+func (v Volume) HasPVC() bool { return v.PVC != nil && v.PVC.GetDeletionTimestamp() == nil }
+
+const policyField = "persistentVolumeReclaimPolicy"
+
+// IsRetained says whether the deletion of the PVC would delete no data.
+func (v Volume) IsRetained() bool {
+	return v.PV == nil || live.Text(v.PV, "spec", policyField) == string(corev1.PersistentVolumeReclaimRetain)
+}
+
+func retainPatch() map[string]any {
+	return map[string]any{"spec": map[string]any{policyField: string(corev1.PersistentVolumeReclaimRetain)}}
+}
+
+func (v Volume) policyCommand(policy corev1.PersistentVolumeReclaimPolicy) string {
+	return fmt.Sprintf(`kubectl patch pv %s -p '{"spec":{%q:%q}}'`, v.PV.GetName(), policyField, policy)
+}
+
+func (v Volume) notRetained(cause error) error {
+	return exit.Errorf(exit.Refused, "the PVC stays, because Kubernetes could delete its volume: %w\n"+
+		"Ask an administrator to keep the volume, and run the command again:\n  %s",
+		cause, v.policyCommand(corev1.PersistentVolumeReclaimRetain))
+}
+
+// CheckPermissions asks the API server whether the user may retain the volume and delete its PVC.
+func (v Volume) CheckPermissions(ctx context.Context, o *change.Options) error {
+	if o.Dry() {
+		return nil
+	}
+	if !v.IsRetained() {
+		if err := o.Cluster.Merge(ctx, v.PV, retainPatch(), true); err != nil {
+			return v.notRetained(err)
+		}
+	}
+	if !v.HasPVC() {
+		return nil
+	}
+	if err := o.Cluster.Delete(ctx, v.PVC, true); err != nil {
+		return fmt.Errorf("nothing was changed: %w", err)
+	}
+	return nil
+}
+
+// Retain keeps Kubernetes from deleting the volume with its PVC.
+func (v Volume) Retain(ctx context.Context, o *change.Options) error {
+	if v.IsRetained() {
+		return nil
+	}
+	if err := o.Merge(ctx, v.PV, retainPatch()); err != nil {
+		return v.notRetained(err)
+	}
+	if o.Dry() {
+		return nil
+	}
+	now, err := o.Cluster.Get(ctx, cluster.PersistentVolume(), "", v.PV.GetName())
+	if err != nil {
+		return v.notRetained(err)
+	}
+	if !(Volume{PV: now}).IsRetained() { // A webhook can undo the patch.
+		return v.notRetained(errors.New("the reclaim policy is still not Retain"))
+	}
+	return nil
+}
+
+// Fate says what becomes of the PVC and of its volume, in lines.
+func (v Volume) Fate() []string {
+	var lines []string
+	if v.HasPVC() {
+		lines = append(lines, "The command deletes PVC "+v.PVC.GetName()+".")
+	}
+	if v.PV != nil {
+		lines = append(lines, "PersistentVolume "+v.PV.GetName()+" stays with its data, and with the reclaim policy Retain.")
+	}
+	return lines
+}
+
+// ReturnCommand gives a Chroma its retained volume back.
+func ReturnCommand(of *unstructured.Unstructured, pv string) string {
+	return "kubectl chroma volume accept " + change.Arguments(of) + " --volume " + pv
+}
+
+// Advice says how to return to the retained volume of a Chroma, and how to free its disk. It can be empty.
+func (v Volume) Advice(of *unstructured.Unstructured) string {
+	if v.PV == nil {
+		return ""
+	}
+	// Deleting a retained PersistentVolume leaves its disk. Only a provisioner deletes both.
+	free := "To delete it and its disk later:\n  " + v.policyCommand(corev1.PersistentVolumeReclaimDelete)
+	if v.PV.GetAnnotations()["pv.kubernetes.io/provisioned-by"] == "" {
+		free = "It has no provisioner. To delete it later, erase its disk yourself, and run:\n" +
+			"  kubectl delete pv " + v.PV.GetName()
+	}
+	return fmt.Sprintf("The old volume is retained. To return to it:\n  %s\n%s\n", ReturnCommand(of, v.PV.GetName()), free)
+}

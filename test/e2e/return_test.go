@@ -1,0 +1,65 @@
+//go:build e2e && linux
+
+package e2e
+
+import (
+	"maps"
+	"strings"
+	"testing"
+
+	"github.com/function-chroma/function-chroma/test/support/dataset"
+)
+
+// TestGoBackAndReturn replaces the volume of a Chroma without a continuous backup, and follows the printed commands.
+func TestGoBackAndReturn(t *testing.T) {
+	overlap(t)
+	c := newSingleNodeVictim(t, "7068", 3, nil)
+	c.firstDay()
+	plain, backup := dataset.Default("plain"), c.state().Backup
+	before, first := maps.Clone(c.data[plain].Records), c.pvc("demo").Spec.VolumeName
+	hasRecords := func(want map[string]dataset.Record) {
+		clear(c.data[plain].Records)
+		maps.Copy(c.data[plain].Records, want)
+		c.hasData()
+	}
+	setVersion := func(version string) {
+		c.setInFile("spec.image", strings.Replace(backup.Image, "1.5.9", version, 1))
+		c.applyFiles()
+	}
+	setVersion("1.5.90")
+	c.waitReady("demo", "1.5.90")
+	c.addRecords()
+	after := maps.Clone(c.data[plain].Records)
+
+	t.Log("Go back to the data before the upgrade.")
+	goBack := []string{"restore", backup.Snapshot[:8], "--into=demo", "--replace"}
+	c.says(c.shown(misused, goBack...), "upgrades the restored data", "is whole")
+	setVersion("1.5.9")
+	output := c.shown(fine, append(goBack, "--yes")...)
+	c.says(output, "has the abandoned writes", "it is now latest")
+	c.waitReady("demo", "1.5.9")
+	hasRecords(before)
+
+	t.Log("Return to the first volume, and delete the second one.")
+	second := c.pvc("demo").Spec.VolumeName
+	output = c.obey(fine, output, "volume accept", "--yes", "--timeout=3m")
+	c.says(c.kubectl("get", "pv", first), "Retain Bound")
+	c.says(c.kubectl("get", "pv", second), "Retain Released")
+	c.says(c.shown(refused, "restore", "latest", "--into=demo", "--replace", "--yes"), "may not open it")
+	setVersion("1.5.90")
+	c.waitReady("demo", "1.5.90")
+	hasRecords(after)
+	c.says(c.kubectl(strings.Fields(c.printed(output, "kubectl delete pv"))[1:]...), second, "deleted")
+
+	t.Log("While the Chroma hibernates, latest brings the returned data.")
+	c.addRecords()
+	c.shown(fine, "hibernate", "demo", "--yes")
+	c.waitReason("ServerReady", "Hibernated")
+	output = c.obey(fine, c.shown(refused, "restore", "latest", "--into=demo"), "restore", "--yes")
+	c.says(output, "cannot save its last writes", "it is now latest")
+	if c.pod("demo") != nil {
+		t.Error("the server runs after the restore of a hibernated Chroma")
+	}
+	c.shown(fine, "wake", "demo", "--wait")
+	hasRecords(after)
+}
