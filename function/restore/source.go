@@ -52,7 +52,8 @@ func (r Restore) WithChoices(progress finding.Finding) finding.Finding {
 
 func (r Restore) sourceCommand() string {
 	from := r.Source
-	if from.Before != nil || !from.PodMetadata.OrEmpty().IsEmpty() { // The plugin has no flags for these fields.
+	// The plugin has no flags for these fields, and looks for a name alone only in the Chroma's namespace.
+	if from.Before != nil || !from.PodMetadata.OrEmpty().IsEmpty() || !strings.Contains(from.Of, "/") {
 		return finding.Fix{Command: []string{
 			"kubectl", "patch", "chroma", r.Object.Name, "-n", r.Object.Namespace, "--type=merge",
 			"-p", `{"spec":{"backup":{"restoreOnCreate":false}}}`,

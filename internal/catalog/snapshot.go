@@ -149,7 +149,8 @@ func (s Snapshot) backup() Backup {
 		Contents: s.contents(), ID: s.ID, Of: of, UID: s.text(in.uidTag()), Size: s.Summary.Size,
 		chain: cmp.Or(s.Original, s.ID), hasCount: s.text(tagRecords) != "",
 		recordedLosses: s.values(tagLoss), confirmed: s.text(tagConfirmed),
-		branch: s.branch(), isDeclared: slices.Contains(s.Tags, tagDeclared), origin: arguments.ParseOrigin(s.text(tagOrigin)),
+		branch: s.branch(), isDeclared: slices.Contains(s.Tags, tagDeclared),
+		origin: arguments.ParseOrigin(s.text(tagOrigin)),
 	}
 	b.Time = cmp.Or(b.Copied, s.Time)
 	b.place = s.place(b.Time)

@@ -11,7 +11,7 @@ import (
 
 func TestBackupsRememberSourceAndReplacement(t *testing.T) {
 	skip.Slow(t)
-	f := start(t, 50)
+	f := start(t, 500)
 	defer f.stop()
 	secret := f.store.secret("demo", password)
 	wantFill := func(origin string, code int, text string) {
@@ -28,6 +28,6 @@ func TestBackupsRememberSourceAndReplacement(t *testing.T) {
 	if empty.Loss != nil {
 		t.Errorf("want no loss after a replacement, got %q", empty.Message)
 	}
-	wantBackups(t, secret, 50, 0)
+	wantBackups(t, secret, 500, 0)
 	wantFill("a/s", 0, "Restored the snapshot "+empty.Snapshot)
 }
