@@ -34,9 +34,14 @@ func (o Object) Complete(namespace string) {
 		o.SetNamespace(namespace)
 	}
 	if unset("name") && o.GetGenerateName() != "" {
-		o.SetName(fmt.Sprintf("%.58sxxxxx", o.GetGenerateName()))
+		o.SetName(o.generatedName())
 	}
 }
+
+// HasGeneratedName says whether Complete has given the object its name.
+func (o Object) HasGeneratedName() bool { return o.GetName() == o.generatedName() }
+
+func (o Object) generatedName() string { return fmt.Sprintf("%.58sxxxxx", o.GetGenerateName()) }
 
 func (o Object) invalidMetadata() []Problem {
 	metadata, isMap := o.Object["metadata"].(map[string]any)

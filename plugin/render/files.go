@@ -166,6 +166,7 @@ func (f *Files) scene() (*scene, error) {
 			s.composites = append(s.composites, o)
 			continue
 		}
+		s.findings = append(s.findings, findingsOf(o, generatedNamesIn(o))...)
 		// A repository can have Compositions of other functions.
 		if err := s.addComposition(o); err != nil && !errors.Is(err, pipeline.ErrNoStep) {
 			return nil, err
