@@ -116,6 +116,7 @@ spec:
 ---
 # Crossplane creates the Pods of a Chroma, so the API server does not ask whether the user may. A ServiceAccount gives a Pod an identity,
 # labels and annotations can make a webhook add any container, and anti-affinity keeps Pods of others from nodes. This policy asks.
+# It also asks whether the user may read the Secret with which a Pod restores the backups of another namespace.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -163,10 +164,12 @@ spec:
     expression: >-
       variables.objects.map(o, o.?status.?lastReadySpec.orValue(''))
   # The requests to restore, as JSON. It can also write a letter as an escape.
+  - name: requests
+    expression: >-
+      variables.objects.map(o, [o.?metadata.?annotations[?'chroma.chromadotnet.org/restore'].orValue(''), string(o.?status.?restore.?request.orValue(''))])
   - name: restores
     expression: >-
-      variables.objects.map(o, [o.?metadata.?annotations[?'chroma.chromadotnet.org/restore'].orValue(''), string(o.?status.?restore.?request.orValue(''))]
-      .filter(text, text.matches(r'serviceAccountName|podMetadata|\\u00[4-7]')))
+      variables.requests.map(texts, texts.filter(text, text.matches(r'serviceAccountName|podMetadata|\\u00[4-7]')))
   # An XChroma has no namespace, so its user needs the permission in all namespaces.
   - name: permitted
     expression: >-
@@ -180,6 +183,34 @@ spec:
     expression: >-
       [0, 1, 2, 3].all(i, ['serviceAccountName', 'podMetadata'].all(field, !(field in variables.parts[0][i])
       || field in variables.parts[1][i] && variables.parts[0][i][field] == variables.parts[1][i][field]))
+  - name: ownPrefix
+    expression: >-
+      request.?namespace.orValue('') + '/'
+  # A name without a namespace finds other namespaces too, but the plugin sends it for an object that has no backup yet. So it is
+  # allowed to users who can create the plugin's Jobs. A Job can read each Secret of its namespace anyway.
+  - name: createsJobs
+    expression: >-
+      authorizer.group('batch').resource('jobs').namespace(request.?namespace.orValue('')).check('create').allowed()
+  - name: newSources
+    expression: >-
+      [variables.parts[0][2]].filter(source, has(source.of) && !source.of.startsWith(variables.ownPrefix)
+      && ['of', 'repositorySecret', 'snapshot', 'at', 'before'].exists(field, source[?field] != variables.parts[1][2][?field]))
+  # CEL cannot parse JSON, so each key counts, at any depth. An escaped letter can hide a key.
+  - name: newRequests
+    expression: >-
+      variables.requests[0].filter(text, !(text in variables.requests[1])).map(text, {
+      'escapes': text.findAll(r'\\u00[4-7]', 1),
+      'others': text.findAll(r'"of"\s*:\s*"[^"]*').map(pair, pair.split('"')[3]).filter(of, !of.startsWith(variables.ownPrefix)),
+      'secrets': text.findAll(r'"repositorySecret"\s*:\s*"[^"]*').map(pair, pair.split('"')[3])})
+      .filter(found, size(found.escapes) + size(found.others) > 0)
+  # If the Secret of a request is in doubt, its name is empty, which means all Secrets.
+  - name: requestSecrets
+    expression: >-
+      variables.newRequests.map(found, size(found.escapes) == 0 && size(found.secrets) == 1 ? found.secrets[0] : '')
+  - name: secretAdvice
+    expression: >-
+      request.kind.kind == 'XChroma' ? ' in all namespaces.'
+      : '. For the backups of this namespace, set of (the flag --of) to ' + variables.ownPrefix + 'NAME.'
   validations:
   - expression: variables.unchanged && variables.restores[0].all(text, text in variables.restores[1]) || variables.permitted
     reason: Forbidden
@@ -194,6 +225,23 @@ spec:
     reason: Forbidden
     messageExpression: >-
       'To set status.lastReadySpec' + variables.advice
+  # These are two rules, because the cost limit allows an expression only two checks of permissions.
+  - expression: >-
+      variables.newSources.all(source,
+      authorizer.group('').resource('secrets').namespace(request.?namespace.orValue('')).name(source.repositorySecret.name).check('get').allowed()
+      || !source.of.contains('/') && variables.createsJobs)
+    reason: Forbidden
+    messageExpression: >-
+      'spec.storage.source.backup.of can mean the backups of another namespace, so you need the permission to get the Secret '
+      + string(variables.newSources[0].repositorySecret.name) + variables.secretAdvice
+  - expression: >-
+      variables.requestSecrets.all(secret,
+      authorizer.group('').resource('secrets').namespace(request.?namespace.orValue('')).name(secret).check('get').allowed())
+      || variables.newRequests.all(found, size(found.escapes) == 0 && found.others.all(of, of.matches('^[-a-z0-9.:]+$'))) && variables.createsJobs
+    reason: Forbidden
+    messageExpression: >-
+      'The request to restore can mean the backups of another namespace, so you need the permission to get '
+      + (variables.requestSecrets[0] == '' ? 'all Secrets' : 'the Secret ' + string(variables.requestSecrets[0])) + variables.secretAdvice
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
