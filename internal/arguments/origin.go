@@ -2,7 +2,7 @@ package arguments
 
 import "strings"
 
-// VariableOrigin gives a backup its Origin. It is no flag, which an older agent would refuse.
+// VariableOrigin gives a backup its Origin.
 const VariableOrigin = "CHROMA_ORIGIN"
 
 // An Origin identifies the spec.storage.source from which the data of an object descends. Zero: it has none.

@@ -89,7 +89,7 @@ func (d diskDrill) undoImport() {
 }
 
 func (d diskDrill) restoresAbandonedWrites(output string, want dataset.Data) {
-	id := regexp.MustCompile(`(?i)abandoned[^.]*?\b([0-9a-f]{8})\b`).FindStringSubmatch(output)
+	id := regexp.MustCompile(`The backup (\w+) has the abandoned writes`).FindStringSubmatch(output)
 	if id == nil {
 		d.Fatal("the output names no backup with the abandoned writes")
 	}
