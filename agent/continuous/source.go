@@ -101,6 +101,11 @@ func (s *Source) Answer(ctx context.Context, request io.Reader, out io.Writer) e
 	return to.json(kindRefusal, refused)
 }
 
+// Refuse a step without ending its chain, so that the fetched steps are still saved.
+func Refuse(out io.Writer, cause error) error {
+	return newEncoder(out).json(kindRefusal, &refusal{Remedy: remedyRetry, Message: cause.Error()})
+}
+
 // lineage of the volume after a change.
 func (s *Source) lineage(change func(string) string) (string, error) {
 	s.State.Lock()

@@ -15,6 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/termination"
 	"github.com/function-chroma/function-chroma/agent/volume/erase"
 	"github.com/function-chroma/function-chroma/agent/volume/keeper"
+	"github.com/function-chroma/function-chroma/agent/volume/loss"
 	"github.com/function-chroma/function-chroma/agent/volume/prepare"
 	"github.com/function-chroma/function-chroma/agent/volume/repair"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
@@ -48,6 +49,11 @@ func (p Prepare) Run(ctx context.Context, out io.Writer) error {
 	message, _ := keeper.Changed(p.Folder)
 	if err := p.Begin(message); err != nil {
 		fmt.Fprintln(out, err)
+	}
+	if p.InPod() {
+		if err := loss.Memory(p.Relayed).Begin(p.Folder); err != nil {
+			fmt.Fprintf(out, "cannot watch for a loss of the database: %v\n", err)
+		}
 	}
 	return p.report(out, status)
 }

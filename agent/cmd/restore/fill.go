@@ -11,7 +11,6 @@ import (
 	"github.com/function-chroma/function-chroma/agent/restic"
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
-	"github.com/function-chroma/function-chroma/agent/volume/repair"
 	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/internal/arguments"
@@ -35,11 +34,6 @@ func (r Restore) fillOnce(ctx context.Context, id string, out io.Writer) (report
 		return known.Restore, err
 	}
 	_, err = snapshot.Fill(ctx, r.Folder, func(folder string) error {
-		if known.Message == "" { // Later, an index can be from this restore.
-			if err := repair.KeepIndexes(r.Folder); err != nil {
-				return err
-			}
-		}
 		if err := r.download(ctx, &known, folder, out); err != nil {
 			return err
 		}

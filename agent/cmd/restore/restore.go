@@ -18,6 +18,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/repository"
 	"github.com/function-chroma/function-chroma/agent/termination"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/loss"
 	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/catalog"
@@ -38,6 +39,9 @@ func (r Restore) Run(ctx context.Context, out io.Writer) error {
 		return err
 	}
 	defer unlock()
+	if err := loss.SetNewDatabaseAside(ctx, r.Folder); err != nil {
+		return r.Report(out, "", err)
+	}
 	// After a reboot, the backup of this Pod is older than the lost data. The next container reports the loss.
 	if os.Getenv(arguments.VariableNeedsData) != "" && chromadb.IsEmpty(ctx, r.Folder) {
 		return r.ReportJSON(out, report.Restore{Found: report.FoundData, Message: "The restore of this Pod has ended."}, nil)

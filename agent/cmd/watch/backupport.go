@@ -51,9 +51,9 @@ func (s *sidecar) forBackups(server *url.URL) http.Handler {
 	routes.Handle("POST /api/v2/tenants/{tenant}/databases/{database}/collections/{collection}/get", api)
 	routes.Handle("POST /api/v2/tenants/{tenant}/databases/{database}/collections/{collection}/query", api)
 	if s.steps != nil {
-		return s.steps.stopper.Around(routes)
+		return s.steps.stopper.Around(s.backupsUnlessLost(routes))
 	}
-	return routes
+	return s.backupsUnlessLost(routes)
 }
 
 // backedUp remembers a successful backup for the metrics.

@@ -7,11 +7,12 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/termination"
 	"github.com/function-chroma/function-chroma/agent/volume/keeper"
+	"github.com/function-chroma/function-chroma/agent/volume/loss"
 )
 
 // passStatus of a volume to the kubelet, and say whether the container must end for it.
 func (w Watch) passStatus(folder string, log func(error)) (end bool) {
-	if !w.InPod() {
+	if !w.InPod() || loss.Memory(w.Relayed).HasLoss() { // No status may replace the report of a loss.
 		return false
 	}
 	message, changed := keeper.Changed(folder)

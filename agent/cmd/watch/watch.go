@@ -24,6 +24,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/keeper"
+	"github.com/function-chroma/function-chroma/agent/volume/loss"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/arguments"
@@ -54,6 +55,9 @@ type sidecar struct {
 	steps *steps
 	// suspicions has a value while a check of the database is due.
 	suspicions chan struct{}
+	witness    *loss.Witness
+	// lost is closed when the volume has lost its database.
+	lost chan struct{}
 }
 
 // Run until the Pod ends. Other failures than of the proxy are only logged: a container that fails makes the Pod
@@ -70,6 +74,7 @@ func (w Watch) Run(ctx context.Context, out io.Writer) error {
 func newSidecar(flags Watch) *sidecar {
 	return &sidecar{
 		Watch: flags, state: &sync.Mutex{}, requests: access.NewRequestMetrics(), suspicions: make(chan struct{}, 1),
+		witness: loss.NewWitness(flags.Folder, loss.Memory(flags.Relayed)), lost: make(chan struct{}),
 	}
 }
 
@@ -105,9 +110,11 @@ func (s *sidecar) run(ctx context.Context, out io.Writer, log func(error)) error
 	debug.SetGCPercent(20)
 	clients := sync.WaitGroup{}
 	defer clients.Wait()
+	serving, endServing := context.WithCancel(ctx)
+	defer endServing()
 	if s.Tokens != "" {
 		s.tokens = access.NewTokens(s.Tokens, s.LimitedTokens, log)
-		if err := s.protect(ctx, out, &clients); err != nil {
+		if err := s.protect(serving, out, &clients); err != nil {
 			return err // Nobody can reach the server until the agent runs again.
 		}
 	}
@@ -118,6 +125,7 @@ func (s *sidecar) run(ctx context.Context, out io.Writer, log func(error)) error
 	go s.rebuild(ctx, log)
 	go s.watchForStall(ctx, log)
 	go s.watchForDamage(ctx, log)
+	go s.watchForLoss(ctx)
 	s.keep(ctx, log)
 	if ctx.Err() != nil && s.InPod() && s.steps != nil {
 		fmt.Fprintln(out, s.steps.stopper.Wait(s.serverEnded()))
@@ -140,7 +148,7 @@ func (s *sidecar) protect(ctx context.Context, out io.Writer, clients *sync.Wait
 	}
 	proxy := access.New(server, s.tokens, owners, access.Log(slog.New(slog.NewJSONHandler(out, nil))), s.requests.Observe)
 	clients.Go(func() {
-		if err := (access.Server{Certificate: s.Certificate}).Serve(ctx, listener, proxy); err != nil {
+		if err := (access.Server{Certificate: s.Certificate}).Serve(ctx, listener, s.unlessLost(proxy)); err != nil {
 			fmt.Fprintln(out, err)
 		}
 	})
@@ -163,6 +171,10 @@ func (s *sidecar) keep(ctx context.Context, log func(error)) {
 	}()
 	for last := false; !last; {
 		last = ctx.Err() != nil
+		if s.witness.SeesLoss() {
+			s.reportLoss(ctx, log)
+			return
+		}
 		next, err := logKeeper.Keep(ctx)
 		s.suspectAfter(err)
 		if err != nil && !errors.Is(err, chromadb.ErrEmpty) {
@@ -173,6 +185,7 @@ func (s *sidecar) keep(ctx context.Context, log func(error)) {
 		}
 		select {
 		case <-ctx.Done():
+		case <-s.lost:
 		case <-time.After(next):
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
+	"github.com/function-chroma/function-chroma/agent/volume/loss"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 )
@@ -26,7 +27,7 @@ func Keep(ctx context.Context, folder string) error { return keep(ctx, folder, r
 // keep the log after a round of its compaction.
 func keep(ctx context.Context, folder string, compacted round) (err error) {
 	before, err := state.Read(folder)
-	if err != nil {
+	if err != nil || loss.IsMarked(folder) { // With the agent's tables, a new database would pass for the lost one.
 		return err
 	}
 	v, err := chromadb.OpenAny(ctx, folder, sqlite.OpenRunning)

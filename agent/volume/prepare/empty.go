@@ -8,7 +8,9 @@ import (
 	"strings"
 
 	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
+	"github.com/function-chroma/function-chroma/agent/volume/loss"
 	"github.com/function-chroma/function-chroma/agent/volume/repair"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
@@ -17,6 +19,11 @@ import (
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/internal/versions"
 )
+
+// isEmptied says whether the volume lacks its data. It returns no error, because the server starts after one.
+func isEmptied(ctx context.Context, folder string) bool {
+	return loss.SetNewDatabaseAside(ctx, folder) != nil || chromadb.IsEmpty(ctx, folder)
+}
 
 // prepareEmpty prepares a volume that no server has opened.
 func prepareEmpty(

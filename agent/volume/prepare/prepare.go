@@ -11,6 +11,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/erase"
+	"github.com/function-chroma/function-chroma/agent/volume/loss"
 	"github.com/function-chroma/function-chroma/agent/volume/repair"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
@@ -39,9 +40,12 @@ type Options struct {
 // Run prepares the data in a folder for the next server: judge its version, keep the log, complete it, and build
 // damaged indexes again. The server may start unless the state is Refused.
 func Run(ctx context.Context, folder string, options Options) (v1alpha1.VolumeStatus, error) {
-	_ = volume.DiscardFill(folder)                          // A cancelled restore leaves its download. The server also works beside it.
-	if options.NeedsData && chromadb.IsEmpty(ctx, folder) { // It comes first, because the server starts after an error.
+	_ = volume.DiscardFill(folder) // A cancelled restore leaves its download. The server also works beside it.
+	if options.NeedsData && isEmptied(ctx, folder) {
 		return report.Emptied(), nil
+	}
+	if err := loss.Unmark(folder); err != nil {
+		return v1alpha1.VolumeStatus{}, err
 	}
 	last, err := state.Read(folder)
 	if err != nil {

@@ -79,11 +79,9 @@ func keepUnread(folder string) error {
 
 // KeepIndexes of a lost database, because only they have its vectors. Under their own names, clean would remove them.
 func KeepIndexes(folder string) error {
-	found, err := filepath.Glob(filepath.Join(folder, UUID+"*"))
-	for _, index := range found {
-		if _, isIndex := hnsw.LastWritten(index); isIndex { // The files of users keep their names.
-			err = errors.Join(err, os.Rename(index, filepath.Join(folder, ofLostDatabase+filepath.Base(index))))
-		}
+	var err error
+	for _, index := range indexesIn(folder) {
+		err = errors.Join(err, os.Rename(index, filepath.Join(folder, ofLostDatabase+filepath.Base(index))))
 	}
 	if err != nil {
 		return fmt.Errorf("cannot keep the indexes of a lost database: %w", err)

@@ -11,6 +11,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
+	"github.com/function-chroma/function-chroma/agent/volume/repair"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 )
@@ -27,6 +28,11 @@ func Fill(ctx context.Context, folder string, restore func(folder string) error)
 	from := filepath.Join(folder, volume.FillFolder)
 	if err := restore(from); err != nil {
 		return true, err
+	}
+	if repair.HasRemains(folder) {
+		if err := repair.KeepRemains(folder); err != nil {
+			return true, err
+		}
 	}
 	// A server that never wrote data can leave a journal. SQLite would apply it to the restored database.
 	for _, journal := range []string{"-wal", "-shm", "-journal"} {
