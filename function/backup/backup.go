@@ -274,6 +274,9 @@ func (b Backups) finding(in feature.Input, server Server, last Attempts) finding
 	if found.Reason == finding.BackupPending && b.cronJob == nil {
 		found.Detail = server.Delay
 	}
+	if found.Reason == finding.BackupIncomplete && !server.LacksVectors {
+		found = found.With(finding.Facts{"server": ""}) // The log is complete again, so a restart is no fix.
+	}
 	if server.LacksVectors && found.Level() != finding.Problem {
 		return finding.New(finding.BackupNeedsLog, nil)
 	}

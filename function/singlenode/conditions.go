@@ -26,6 +26,13 @@ func Facts(of *chroma.Chroma) finding.Facts {
 	if running := cmp.Or(of.Status.Image, of.Status.RecoveryImage); running != of.Spec.Image {
 		facts["running"] = running
 	}
+	if of.Spec.Backup != nil {
+		facts["with-repository"] = of.GetName()
+	}
+	if of.Spec.Resources != nil && !of.Spec.Resources.Limits.Memory().IsZero() {
+		const mebibyte, least = 1 << 20, 512
+		facts["more-memory"] = fmt.Sprintf("%dMi", max(least, of.Spec.Resources.Limits.Memory().Value()/mebibyte*2))
+	}
 	return facts
 }
 

@@ -5,12 +5,14 @@ import (
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 )
 
+const backUpNow = "kubectl chroma backup create <target> -n <namespace> --wait"
+
 // Backup is the part of the table for the backups of a Chroma or a Vald.
 //
 // <cronjob> makes the backups. Only a single-node Chroma has the fact <server>, which is its name.
 func Backup() []Entry {
-	now := do("To start a backup now", "kubectl chroma backup create <target> -n <namespace> --wait")
-	log := do("Correct the cause. To read the log", "kubectl logs -n <namespace> -l <backup-pods> --prefix --tail=20")
+	now, again := do("To start a backup now", backUpNow), do("Correct the cause. Then back up again", backUpNow)
+	log := do("To read the log", "kubectl logs -n <namespace> -l <backup-pods> --prefix --tail=20")
 	completeLog := do("Correct the cause, which the condition DataIntact shows. Then restart the server", "kubectl chroma restart <server> -n <namespace>")
 	const edit = "kubectl edit <type> <name> -n <namespace>"
 	return []Entry{
@@ -18,28 +20,35 @@ func Backup() []Entry {
 		waiting(BackupPending, on(BackupReady),
 			"The first backup of this object follows the schedule. The repository can have earlier ones.", now,
 			do("To list earlier backups", "kubectl chroma backup list <target> -n <namespace>")),
-		problem(BackupFailed, on(BackupReady), "The last backup failed.", log, now).
+		problem(BackupFailed, on(BackupReady), "The last backup failed.", again, log).
 			because("A failure counts until a backup succeeds."),
 		problem(BackupIncomplete, on(BackupReady), "The backup <snapshot> from <time> is incomplete: it lacks <lacking>. The last complete backup: <last>.",
-			completeLog, log, now).
+			do("Correct the cause, which the condition DataIntact shows. Then restart the server, and back up again",
+				"kubectl chroma restart <server> -n <namespace> --wait && "+backUpNow),
+			again, log).
 			because("The backup restores all that it has. It is never the latest backup, so you restore it by its ID."),
 		problem(BackupRepositoryDamaged, on(BackupReady), "The backup from <time> succeeded, but the repository fails its check, so older backups may not restore.",
-			advise("Find out what deletes files in the store, like a lifecycle rule. Bring the files back if you can. To test one backup, run restic check --read-data ID."), now),
+			do("Find out what deletes files in the store, like a lifecycle rule. Bring the files back if you can. "+
+				"Then check the repository with another backup", backUpNow),
+			advise("To test one backup, run restic check --read-data ID.")),
 		lossEntry(),
 		problem(BackupCannotStart, on(BackupReady), "A backup cannot start.",
-			do("Correct the cause. To see the events", "kubectl describe jobs,pods -n <namespace> -l <backup-pods>"),
-			do("A Job keeps its settings, so delete it after a change of the spec", "kubectl delete job <job> -n <namespace>"),
-			now).
+			do("Correct the cause. Then replace the Job, because it keeps its settings",
+				"kubectl delete job <job> -n <namespace> && "+backUpNow),
+			do("To see the events", "kubectl describe jobs,pods -n <namespace> -l <backup-pods>")).
 			because("Kubernetes keeps trying for a day. A scheduled Job holds back the next ones meanwhile."),
 		problem(BackupOverdue, on(BackupReady), "The backup scheduled for <scheduled> has not succeeded within an hour. The last successful backup: <last>.",
-			do("To see why", "kubectl get jobs,pods -n <namespace> -l <backup-pods>")),
+			do("If its Job hangs, stop it and back up again",
+				"kubectl delete jobs -n <namespace> -l <backup-pods> && "+backUpNow),
+			do("A large backup can still be at work. To see its Job", "kubectl get jobs,pods -n <namespace> -l <backup-pods>"),
+			log),
 		problem(BackupSuspended, on(BackupReady), "CronJob <cronjob> is suspended, so there are no scheduled backups.",
 			do("To resume them", "kubectl patch cronjob <cronjob> -n <namespace> -p", `{"spec":{"suspend":false}}`)),
 		problem(BackupInvalid, on(BackupReady), "The function ignores the invalid spec.backup, and leaves an existing CronJob unchanged.",
 			do("To correct spec.backup", edit)),
 		problem(BackupRefused, on(BackupReady), "The API server refused an object of the backups.",
-			do("To see why", "kubectl events -n <events> --for=<xr>"),
-			do("To correct spec.backup", edit)),
+			do("The events have the cause. To correct spec.backup", edit),
+			do("To see why", "kubectl events -n <events> --for=<xr>")),
 		problem(BackupNeedsSecret, on(BackupReady), "Backups are not possible: Secret <repository-secret> in spec.backup.repositorySecret does not exist.",
 			do("Correct the name, or create the Secret from a file with restic's variables", "kubectl create secret generic <repository-secret> -n <namespace> --from-env-file=backup.env")),
 		problem(BackupNeedsAccount, on(BackupReady), "Backups are not possible: ServiceAccount <backup-account> in spec.backup.serviceAccountName does not exist.",

@@ -43,7 +43,7 @@ func Continuous() []Entry {
 		problem(ContinuousBlocked, of, unsaved+".", status).
 			because("The cause affects all backups, so the condition BackupReady has the fix."),
 		problem(ContinuousPodFailed, of, unsaved+": the Pod of the continuous backup does not run.",
-			do("To see why", "kubectl describe pods"+pods), log, edit),
+			edit, do("To see why", "kubectl describe pods"+pods), log),
 		problem(ContinuousRefused, of, "Deployment <deployment> cannot get the desired Pod.",
 			edit, do("To see why", "kubectl events -n <events> --for=<xr>")),
 		good(ContinuousDisabled, of, "spec.backup.continuous is not set, so no writes are saved between full backups."),

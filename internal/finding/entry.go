@@ -12,7 +12,8 @@ type Entry struct {
 	Message string
 	// Background is for those who ask for more: kubectl chroma explain and docs/reasons.md print it.
 	Background string
-	// Fixes, the best one first. None: nothing needs to be done.
+	// Fixes, the best one first. The first command ends the problem wherever a command can, and destroys as little as
+	// possible. None: nothing needs to be done.
 	Fixes []Fix
 }
 

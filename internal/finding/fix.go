@@ -1,6 +1,7 @@
 package finding
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -33,11 +34,17 @@ func (f Fix) InFile() string {
 	return f.String()
 }
 
+// andThen joins commands that end a problem only together. The shell stops at the first one that fails.
+const andThen = "&&"
+
 // Line is the command for a shell.
 func (f Fix) Line() string {
 	words := make([]string, 0, len(f.Command))
 	for _, argument := range f.Command {
-		words = append(words, Quote(argument))
+		if argument != andThen {
+			argument = Quote(argument)
+		}
+		words = append(words, argument)
 	}
 	return strings.Join(words, " ")
 }
@@ -60,3 +67,22 @@ func do(purpose, words string, arguments ...string) Fix {
 
 // advise is a fix without a command.
 func advise(text string) Fix { return Fix{Purpose: text} }
+
+// patch is a fix that merges JSON into the spec of a Chroma.
+func patch(purpose, spec string) Fix {
+	return do(purpose, "kubectl patch chroma <name> -n <namespace> --type=merge -p", `{"spec":`+spec+`}`)
+}
+
+var placeholder = regexp.MustCompile(`<[a-z/-]+>`)
+
+// CutCommand undoes Finding.Message for a reason. If the message ends with no command of the table, it is the text.
+func CutCommand(why Reason, message string) (text, purpose, command string) {
+	for _, fix := range Lookup(why).Fixes {
+		pattern := placeholder.ReplaceAllLiteralString(regexp.QuoteMeta(fix.Purpose), `.+?`)
+		at := regexp.MustCompile(`\s(` + pattern + `): (kubectl .*)$`).FindStringSubmatchIndex(message)
+		if at != nil {
+			return message[:at[0]], message[at[2]:at[3]], message[at[4]:]
+		}
+	}
+	return message, "", ""
+}

@@ -11,13 +11,17 @@ func history() []Entry {
 			do("To raise spec.storage.size, or to lower spec.storage.history", "kubectl edit chroma <name> -n <namespace>")).
 			because("The agent shortens the history first. It gives up the log only when the present data does not fit."),
 		problem(HistoryTooShort, on(HistoryKept), "spec.storage.history is <history>, but up to <gap> pass between two backups. You cannot restore every second between them.",
-			do("To raise spec.storage.history, or to back up more often", "kubectl edit chroma <name> -n <namespace>")).
+			patch("To raise spec.storage.history, which needs more space and restarts the server",
+				`{"storage":{"history":"<gap>"}}`),
+			do("To back up more often instead", "kubectl edit chroma <name> -n <namespace>")).
 			because("A backup restores its own time, and each second of the history before it. The data is protected, and the backups are complete."),
 		problem(HistoryWithoutLog, on(HistoryKept), "spec.storage.history has no effect, because spec.storage.keepLog is false.",
-			do("To remove one of the two fields", "kubectl edit chroma <name> -n <namespace>")),
+			patch("To keep the log", `{"storage":{"keepLog":true}}`),
+			patch("To remove spec.storage.history instead", `{"storage":{"history":null}}`)),
 
 		good(CompactNotRequested, on(Compacted), "The Chroma has no request to compact its volume."),
 		problem(CompactInvalid, on(Compacted), "The function ignores the annotation chroma.chromadotnet.org/compact: its value must have <rule>.",
+			do("To compact the volume with a valid request", "kubectl chroma compact <name> -n <namespace>"),
 			do("To set another value, like 2026-12-18", "kubectl edit chroma <name> -n <namespace>")),
 		waiting(CompactPending, on(Compacted), "The request <request> to compact the volume waits for the next start of the server.",
 			do("To withdraw the request", "kubectl annotate chroma <name> -n <namespace> chroma.chromadotnet.org/compact-")),

@@ -7,20 +7,26 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
 
-// lossEntry has the commands for each kind of backup. The facts of OfLoss choose among them.
+// lossEntry has the commands for each kind of backup. The facts of OfLoss choose among them. The server is in use, so
+// the commands that keep its later writes come before --replace.
 func lossEntry() Entry {
-	const beside = " --of <name> --name <restored> -n <namespace> --wait"
+	const (
+		files   = "kubectl chroma restore <larger-files>"
+		steps   = "kubectl chroma restore <larger-steps> --at <before-loss>"
+		confirm = "kubectl chroma backup create <target> -n <namespace> --confirm-loss <larger>"
+		replace = " --into <name> -n <namespace> --replace"
+		andCopy = " --of <name> --name <restored> -n <namespace> --wait && " +
+			"kubectl chroma copy <restored> <name> -n <namespace> --all-tenants --only-missing && " + confirm
+		viaCopy = " and keep all later writes, copy them from a new Chroma. Afterwards, you can delete it and its PVC"
+	)
 	return problem(BackupShrank, on(BackupReady), "The last backup succeeded, but records seem to be lost.",
 		do("To restore the missing records from a backup with the method API",
 			"kubectl chroma restore <larger-records> --into <target> -n <namespace> --only-missing"),
-		do("To copy the missing records from a backup of files, first restore it as a new Chroma",
-			"kubectl chroma restore <larger-files>"+beside),
-		do("To copy the missing records from a continuous backup, first restore a time before the loss as a new Chroma",
-			"kubectl chroma restore <larger-steps> --at <before-loss>"+beside),
-		do("Then copy the records. Afterwards, you can delete the new Chroma and its PVC",
-			"kubectl chroma copy <restored> <name> -n <namespace> --all-tenants --only-missing"),
-		do("To end the warning, if you have copied the records or do not need them",
-			"kubectl chroma backup create <target> -n <namespace> --confirm-loss <larger>")).
+		do("To restore the missing records from a backup of files"+viaCopy, files+andCopy),
+		do("To restore the missing records from a continuous backup"+viaCopy, steps+andCopy),
+		do("To go back to that backup instead, and give up all later writes", files+replace),
+		do("To go back to that time instead, and give up all later writes", steps+replace),
+		do("To end the warning, if you do not need the records", confirm)).
 		because("A backup had less than half the records of the one before, or an agent of Vald lost its index. " +
 			"The warning ends when you restore the records or confirm the loss, or after a week. New records do not end it.")
 }

@@ -12,10 +12,13 @@ func Volume() []Entry {
 				"A nearly empty index can miss an update."),
 		problem(IndexNotBuilt, on(DataIntact), "The vector indexes of <collections> are damaged, and the memory limit is too small to build them again. Until you raise "+
 			"the limit, requests to these collections fail. No record is lost.",
-			do("To raise the memory limit", "kubectl edit chroma <name> -n <namespace>")),
+			patch("To raise the memory limit", `{"resources":{"limits":{"memory":"<more-memory>"}}}`),
+			do("To choose another limit, or a larger Node", "kubectl edit chroma <name> -n <namespace>")),
 		problem(IndexDamaged, on(DataIntact), "The vector indexes of <collections> are damaged, and Chroma's write-ahead log cannot restore them. Chroma still serves the records, "+
 			"documents and metadata, but not all vectors.",
-			advise("Upsert the records of these collections again, with their vectors. An update does not repair the index.")),
+			advise("Upsert the records of these collections again, with their vectors. An update does not repair the index."),
+			do("If you lack the vectors, go back to the latest complete backup, and give up all later writes",
+				"kubectl chroma restore latest --into <with-repository> -n <namespace> --replace")),
 		problem(DatabaseDamaged, on(DataIntact), "The database is damaged, so requests can fail or lack records. "+
 			"The agent no longer protects the data. SQLite's check of chroma.sqlite3 failed.",
 			do("To restore the latest backup on a new volume",

@@ -22,6 +22,20 @@ func (v *View) Reported() *unstructured.Unstructured { return cmp.Or(v.XR, v.Obj
 // Restore is the last restore, or nil.
 func (v *View) Restore() *chroma.RestoreStatus { return RestoreOf(v.Reported()) }
 
+// LastRestoreRequest is what the last restore has asked for. It is empty if the function has chosen an own backup.
+func (v *View) LastRestoreRequest() chroma.RestoreRequest {
+	var source chroma.BackupSource
+	if Text(v.Reported(), "status", "restore", "id") != chroma.RestoreFromSource {
+		return RestoreRequest(Text(v.Reported(), "status", "restore", "request"))
+	}
+	value, _, _ := unstructured.NestedFieldNoCopy(v.Object.Object, "spec", "storage", "source", "backup")
+	_ = convert(value, &source) // The API server has checked the types.
+	return chroma.RestoreRequest{
+		Of: source.Of, Snapshot: source.Snapshot,
+		RepositorySecret: source.RepositorySecret.Name, ServiceAccountName: source.ServiceAccountName,
+	}
+}
+
 // NextRestoreID is the id that a request needs. An older function reports none.
 func (v *View) NextRestoreID() string { return Text(v.Reported(), "status", "nextRestoreID") }
 

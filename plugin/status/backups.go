@@ -6,8 +6,6 @@ import (
 
 	"github.com/dustin/go-humanize"
 
-	"github.com/function-chroma/function-chroma/function/backup"
-	"github.com/function-chroma/function-chroma/internal/finding"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/live"
 	"github.com/function-chroma/function-chroma/plugin/terminal"
@@ -28,19 +26,6 @@ func backupsOf(v *live.View) *v1.Backups {
 		out.Continuous = continuousOf(v)
 	}
 	return out
-}
-
-// addLoss tells of lost records, unless something else needs attention. The server is healthy, so no command that
-// waits for it fails. It does not read the condition, in which a later failed backup hides the loss.
-func addLoss(v *live.View, out *v1.Status) {
-	all := live.BackupsOf(v.Reported())
-	if all.Spec == nil || !backup.WarnsOfLoss(all.Complete, v.Now) || v.Restore().Runs() || out.Attention != "" {
-		return
-	}
-	out.Headline += " The last complete backup shows that records seem to be lost."
-	for _, fix := range finding.OfLoss(all.Complete).With(factsOf(v)).Fixes() {
-		out.NextSteps = append(out.NextSteps, v1.NextStep{Why: fix.Purpose, Command: fix.Line()})
-	}
 }
 
 func (p printer) backups(of *v1.Backups) {

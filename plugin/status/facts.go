@@ -60,7 +60,7 @@ func factsOf(v *live.View) finding.Facts {
 		facts["function"] = v.Machinery.Step.Function.Name
 	}
 	if spec := live.BackupsOf(v.Object).Spec; spec != nil {
-		facts["cronjob"] = chroma.BackupName(v.Name())
+		facts["cronjob"], facts["with-repository"] = chroma.BackupName(v.Name()), v.Name()
 		facts["repository-secret"], facts["backup-account"] = spec.RepositorySecret.Name, string(spec.ServiceAccountName)
 	}
 	if last := live.BackupsOf(v.Object).Complete; last != nil && last.Loss != nil {

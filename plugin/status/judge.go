@@ -36,6 +36,15 @@ func (s situation) condition(kind finding.ConditionType) v1.Condition {
 	return live.Find(s.conditions, string(kind))
 }
 
+// failsOnDamage says whether a damaged database explains why the server does not answer.
+func (s situation) failsOnDamage() bool {
+	failures := []finding.Reason{
+		finding.CrashLoopBackOff, finding.SegmentationFault, finding.Completed, finding.PodNotReady,
+	}
+	return s.condition(finding.DataIntact).Reason == string(finding.DatabaseDamaged) &&
+		slices.Contains(failures, finding.Reason(s.condition(finding.ServerReady).Reason))
+}
+
 // isCutOff by the conditions of one reconciliation.
 func isCutOff(conditions []v1.Condition) bool {
 	if live.Find(conditions, string(finding.DataRestored)).Status == statusFalse {
@@ -85,6 +94,7 @@ func rules() []rule {
 		{condition: finding.WaitingClusterCreate, statuses: isOpen},
 		{condition: finding.WaitingCreateVrs, statuses: isOpen},
 		{condition: finding.ValdCompleted, statuses: isOpen},
+		{condition: finding.DataIntact, statuses: isFalse, when: situation.failsOnDamage},
 		{condition: finding.ServerReady, statuses: isFalse},
 		{condition: finding.GatewayReady, statuses: isOpen, when: func(s situation) bool { return s.cutOff }},
 		{condition: finding.ServerReady, statuses: isOpen, when: func(s situation) bool {

@@ -37,7 +37,7 @@ func Of(v *live.View) v1.Status {
 	}
 	out.Resources, out.Backups, out.Restore = resourcesOf(v), backupsOf(v), restoreOf(v.Restore())
 	judge(v, &out, conditions)
-	addLoss(v, &out)
+	addOtherProblems(v, &out, conditions)
 	addDeprecated(v, &out)
 	return out
 }
@@ -93,9 +93,10 @@ func judge(v *live.View, out *v1.Status, conditions []v1.Condition) {
 		out.Headline += " "
 	}
 	out.Headline += cmp.Or(text, attention.Reason)
-	for _, fix := range fixes {
-		out.NextSteps = append(out.NextSteps, v1.NextStep{Why: fix.Purpose, Command: fix.Line()})
+	if found.Reason == finding.RestoreIncomplete {
+		fixes = withRepeatedRestore(v, fixes)
 	}
+	out.NextSteps = stepsOf(fixes)
 }
 
 // machineryTrouble is what keeps Crossplane from reconciling an object, if anything. Healthy includes the Function's Deployment.

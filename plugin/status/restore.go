@@ -1,9 +1,13 @@
 package status
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
+	"strings"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/live"
@@ -16,6 +20,7 @@ func restoreOf(last *chroma.RestoreStatus) *v1.Restore {
 	return &v1.Restore{
 		ID: last.ID, Phase: string(last.Phase), Data: string(last.Data), Snapshot: last.Snapshot, Pod: last.Pod,
 		Failures: last.Failures, Message: last.Message, Time: live.Timestamp(last.Time.Time),
+		Replacement: string(last.Replacement),
 	}
 }
 
@@ -25,13 +30,78 @@ func (p printer) restore(s v1.Status) {
 		return
 	}
 	p.section("Restore")
-	p.line("Phase", fmt.Sprintf("%s  %s ago", last.Phase, p.age(last.Time)))
+	condition, phase := live.Find(s.Conditions, string(finding.DataRestored)), last.Phase
+	if last.ID == chroma.RestoreEmptied {
+		p.line("Cause", "the volume has lost its data")
+	}
+	if condition.Reason == string(finding.DataMissing) {
+		phase = "Waiting for you to name a backup"
+	}
+	p.line("Phase", fmt.Sprintf("%s  %s ago", phase, p.age(last.Time)))
+	p.line("Replacement", p.replacement(s))
 	p.line("Backup", fmt.Sprintf("%.8s", last.Snapshot))
 	if last.Data != string(chroma.DataInUse) {
 		p.line("Data", p.palette.Warn("not complete"))
 	}
-	// Any other condition is printed with its message.
-	if condition := live.Find(s.Conditions, string(finding.DataRestored)); fine(condition) && !p.verbose {
+	// Any other condition is printed with its message. The commands of an earlier restore do not end a new problem.
+	misleads := s.Attention != "" && strings.Contains(condition.Message, "kubectl ")
+	if fine(condition) && !p.verbose && !misleads {
 		p.text("  ", condition.Message)
 	}
+}
+
+func (p printer) replacement(s v1.Status) string {
+	switch state := chroma.Replacement(s.Restore.Replacement); {
+	case state == chroma.ReplacementRestoring:
+		return "the backup replaces the data on the volume"
+	case state == chroma.ReplacementBackingUp:
+		return "the restored data is being backed up, so that it becomes the latest backup"
+	case lacksBackupOfReplacement(s):
+		return p.palette.Warn("the restored data has no backup, so the latest backup still has the replaced data")
+	case state != "":
+		return "done"
+	}
+	return ""
+}
+
+// lacksBackupOfReplacement says whether the next disaster would bring back the data that a user has given up.
+func lacksBackupOfReplacement(s v1.Status) bool {
+	return s.Restore != nil && s.Restore.Replacement == string(chroma.ReplacementNotBackedUp) &&
+		s.Backups != nil && s.Backups.Schedule != "" &&
+		(s.Backups.Last == nil || s.Backups.Last.Time < s.Restore.Time) // These timestamps sort as text.
+}
+
+// withRepeatedRestore replaces the advice to repeat a restore with its command. Otherwise the first command would give
+// up the records. A restore of some collections keeps the advice, unless the object needs the whole backup.
+func withRepeatedRestore(v *live.View, fixes []finding.Fix) []finding.Fix {
+	last := v.Restore()
+	if last == nil {
+		return fixes
+	}
+	request := v.LastRestoreRequest()
+	if !request.Choice.All() && !last.LacksData() {
+		return fixes
+	}
+	command := []string{
+		"kubectl", "chroma", "restore", fmt.Sprintf("%.8s", cmp.Or(last.Snapshot, request.Snapshot, "latest")),
+		"--into", factsOf(v)["target"], "-n", v.Namespace(),
+	}
+	for _, flag := range [][]string{
+		{"--of", strings.Replace(request.Of, arguments.ValdBackupName(""), "", 1)},
+		{"--secret", request.RepositorySecret},
+		{"--service-account", string(request.ServiceAccountName)},
+	} {
+		if flag[1] != "" {
+			command = append(command, flag...)
+		}
+	}
+	switch request.Existing {
+	case chroma.KeepExisting:
+		command = append(command, "--only-missing")
+	case chroma.OverwriteExisting:
+		command = append(command, "--overwrite")
+	case chroma.RefuseExisting:
+	}
+	others := slices.DeleteFunc(fixes, func(fix finding.Fix) bool { return len(fix.Command) == 0 })
+	return slices.Insert(others, 0, finding.Fix{Purpose: "Correct the cause. Then repeat the restore", Command: command})
 }

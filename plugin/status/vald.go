@@ -63,11 +63,13 @@ func addLostIndex(out *v1.Status, lost finding.Finding) {
 		out.Attention = string(lost.Reason)
 	}
 	out.Headline += " " + lost.Text()
-	for _, fix := range lost.Fixes() {
-		if !slices.ContainsFunc(out.NextSteps, func(step v1.NextStep) bool { return step.Command == fix.Line() }) {
-			out.NextSteps = append(out.NextSteps, v1.NextStep{Why: fix.Purpose, Command: fix.Line()})
-		}
+	first, others := out.NextSteps, stepsOf(lost.Fixes())
+	if out.Attention == string(lost.Reason) {
+		first, others = others, first
 	}
+	out.NextSteps = slices.Concat(first, slices.DeleteFunc(others, func(other v1.NextStep) bool {
+		return slices.ContainsFunc(first, func(step v1.NextStep) bool { return step.Command == other.Command })
+	}))
 }
 
 func agentOf(agent valdprobe.Agent) v1.ValdAgent {

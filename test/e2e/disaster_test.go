@@ -47,14 +47,11 @@ func TestLostRecords(t *testing.T) {
 	c.firstDay()
 	larger, _ := c.shrink()
 	stop := c.watchStatus("not Ready during a repair", func(status backupState) bool { return !status.isReady() })
-	commands := c.showStatus(fine)
-	c.obey(fine, commands, "restore")
-	c.obey(fine, commands, "copy")
+	c.must(c.shell(c.printed(c.showStatus(fine), "kubectl chroma restore")))
 	c.hasData()
 	stop()
 	c.kubectl("delete", "chroma", "restored-"+larger)
 
-	c.obey(fine, commands, "backup create")
 	c.waitReason("BackupReady", "BackupSucceeded")
 	larger = c.backUp("BackupSucceeded").Snapshot[:8]
 	c.dropCollection()

@@ -2,7 +2,8 @@ package v1
 
 // Restore of an object in its Status.
 type Restore struct {
-	// The ID of the request, or source for spec.storage.source, or on-create for spec.backup.restoreOnCreate.
+	// The ID of the request, source for spec.storage.source, on-create for spec.backup.restoreOnCreate, or emptied for a
+	// volume that has lost its data.
 	ID string `json:"id"`
 	// Choosing, Filling, Checking or Writing, and in the end Succeeded, StartedEmpty, KeptData, Refused, Failed or
 	// Cancelled.
@@ -19,4 +20,7 @@ type Restore struct {
 	Message string `json:"message,omitempty"`
 	// The time of the last change of the phase, or of the last failure.
 	Time string `json:"time"`
+	// If the restore replaces the data of a single node: Restoring, then BackingUp, and in the end BackedUp or
+	// NotBackedUp.
+	Replacement string `json:"replacement,omitempty"`
 }

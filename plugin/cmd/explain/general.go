@@ -38,7 +38,8 @@ func InGeneral(entry finding.Entry) finding.Entry {
 // capitals for a placeholder in a command. Many placeholders are a name that only some findings have.
 func capitals(of string) string {
 	for word, names := range map[string]string{
-		"NAME":      "name target invalid-name unkept-log kept-server emptied started-empty without-backups retry server vald-with-backups switching-vald",
+		"NAME": "name target invalid-name unkept-log kept-server emptied started-empty without-backups retry server " +
+			"vald-with-backups switching-vald with-repository backed-up protected unprotected damaged-copy",
 		"NAMESPACE": "namespace events", "KIND": "type vald-kind", "KIND/NAME": "type/name xr paused rule",
 		"POD": "pod restore-pod", "PVC": "pvc free-pvc owned-pvc unbound-pvc", "CONTAINER": "crashed-container working-agent", "NODE": "node",
 		"SECRET": "secret repository-secret", "KEY": "key", "USER_KEY": "user", "PASSWORD_KEY": "password", "ACCOUNT": "backup-account service-account",
@@ -46,7 +47,7 @@ func capitals(of string) string {
 		"ID": "larger larger-records larger-files larger-steps unconfirmed", "NEW_NAME": "restored",
 		"CRONJOB": "cronjob", "JOB": "job", "DEPLOYMENT": "deployment gateway", "STATEFULSET": "agents", "FUNCTION": "function",
 		"VALDRELEASE": "vald-release other-release running-release", "OLD": "from", "NEW": "to", "IDS": "ids",
-		"ANNOTATION": "unneeded", "TIME": "lost-at before-loss",
+		"DURATION": "gap", "LIMIT": "more-memory", "ANNOTATION": "unneeded", "TIME": "lost-at before-loss",
 	} {
 		if slices.Contains(strings.Fields(names), strings.Trim(of, "<>")) {
 			return word

@@ -1,0 +1,83 @@
+package status
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/function-chroma/function-chroma/function/backup"
+	"github.com/function-chroma/function-chroma/internal/finding"
+	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
+	"github.com/function-chroma/function-chroma/plugin/live"
+)
+
+// Users run the first command that they see. So the commands of all problems are in the next steps, the worst first.
+
+func stepsOf(fixes []finding.Fix) (steps []v1.NextStep) {
+	for _, fix := range fixes {
+		steps = append(steps, v1.NextStep{Why: fix.Purpose, Command: fix.Line()})
+	}
+	return steps
+}
+
+// addOtherProblems adds the first command of each problem that the headline does not name. Of two conditions with one
+// type, the first counts.
+func addOtherProblems(v *live.View, out *v1.Status, conditions []v1.Condition) {
+	if v.Object.GetDeletionTimestamp() != nil { // The conditions are outdated.
+		return
+	}
+	addLoss(v, out)
+	for _, kind := range worstFirst(conditions) {
+		condition := live.Find(conditions, kind)
+		if fine(condition) || condition.Reason == out.Attention {
+			continue
+		}
+		_, step := cutCommand(condition)
+		isListed := slices.ContainsFunc(out.NextSteps, func(s v1.NextStep) bool { return s.Command == step.Command })
+		if step.Command != "" && !isListed && !strings.HasPrefix(step.Command, "kubectl chroma status ") {
+			step.Why = condition.Reason + ": " + step.Why
+			out.NextSteps = append(out.NextSteps, step)
+		}
+	}
+	if out.Healthy && lacksBackupOfReplacement(*out) && fine(live.Find(conditions, string(finding.BackupReady))) {
+		out.NextSteps = append(out.NextSteps, stepsOf(finding.New(finding.BackupSucceeded, factsOf(v)).Fixes())...)
+	}
+}
+
+// worstFirst returns the types of the conditions. A problem in an earlier one often causes those in the later ones.
+func worstFirst(conditions []v1.Condition) (kinds []string) {
+	for _, kind := range []finding.ConditionType{
+		finding.ServerReady, finding.DataRestored, finding.DataIntact, finding.BackupReady, finding.ContinuousBackupReady,
+		finding.VectorsSaved, finding.UpgradeBlocked, finding.GatewayReady, finding.Compacted,
+	} {
+		kinds = append(kinds, string(kind))
+	}
+	for _, condition := range conditions {
+		if !slices.Contains(kinds, condition.Type) {
+			kinds = append(kinds, condition.Type)
+		}
+	}
+	return kinds
+}
+
+// cutCommand splits a message that ends with a command. It reads the text, because only the function has all facts.
+func cutCommand(condition v1.Condition) (text string, step v1.NextStep) {
+	text, step.Why, step.Command = finding.CutCommand(finding.Reason(condition.Reason), condition.Message)
+	return text, step
+}
+
+// addLoss tells of lost records, unless the server or its data has a worse problem. The server stays healthy, so no
+// command that waits for it fails. It does not read the condition, in which a later failed backup hides the loss.
+func addLoss(v *live.View, out *v1.Status) {
+	all := live.BackupsOf(v.Reported())
+	isDamaged := slices.Contains(finding.Lookup(finding.Reason(out.Attention)).Conditions, finding.DataIntact)
+	if all.Spec == nil || !backup.WarnsOfLoss(all.Complete, v.Now) || v.Restore().Runs() || !out.Healthy || isDamaged {
+		return
+	}
+	out.Headline += " The last complete backup shows that records seem to be lost."
+	loss := stepsOf(finding.OfLoss(all.Complete).With(factsOf(v)).Fixes())
+	if out.Attention == string(finding.NotReconciled) || latest(*out, string(finding.UpgradeBlocked)).Status == statusTrue {
+		out.NextSteps = append(out.NextSteps, loss...) // A restore needs a spec that has taken effect.
+		return
+	}
+	out.NextSteps = append(loss, out.NextSteps...)
+}

@@ -1,0 +1,168 @@
+//go:build e2e && linux
+
+package e2e
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/function-chroma/function-chroma/internal/finding"
+)
+
+// A patient is a Chroma or a Vald with records and a backup. It is healthy before and after each row of advice.
+type patient struct {
+	*disaster
+
+	// One of single and vald is nil.
+	single *chromaVictim
+	vald   *valdVictim
+	// ward outlives the rows, so it owns the processes and the global objects.
+	ward *scene
+	// home is the user's folder.
+	home string
+	// withoutAgent is a Composition, once a row has needed it.
+	withoutAgent string
+}
+
+func admit(d *disaster) *patient {
+	p := &patient{disaster: d, ward: new(*d.scene), home: d.TempDir()}
+	p.single, _ = d.victim.(*chromaVictim)
+	p.vald, _ = d.victim.(*valdVictim)
+	d.applyFiles()
+	d.waitReason("Ready", "Available")
+	d.writeData()
+	d.backUp("BackupSucceeded")
+	return p
+}
+
+// singlePatient has no restoreOnCreate, so it needs its user.
+func singlePatient(t *testing.T, port string) *patient {
+	t.Helper()
+	c := newSingleNodeVictim(t, port, 12, map[string]any{"backup": yearlyBackup()})
+	c.setInFile("spec.backup.schedule", dailyLater)
+	return admit(c.disaster)
+}
+
+func valdPatient(t *testing.T, port string) *patient {
+	t.Helper()
+	return admit(newValdDisaster(t, port, 1))
+}
+
+// treat runs one row.
+func (p *patient) treat(t *testing.T, row advice) {
+	t.Helper()
+	p.T = t
+	defer func() { p.T = p.ward.T }()
+	if p.single != nil {
+		p.single.addRecords() // No backup has them, so a command that is more destructive than needed loses them.
+	}
+	row.provoke(p)
+	status := p.waitStatus(fmt.Sprint(row.reasons), func(status string) bool {
+		return !slices.ContainsFunc(row.reasons, func(why finding.Reason) bool { return !p.shows(status, why) })
+	})
+	command := firstCommand(status)
+	if command == "" {
+		t.Fatalf("status prints no command:\n%s", status)
+	}
+	t.Logf("$ kubectl chroma status\n%s", status)
+	if row.correct != nil {
+		row.correct(p)
+	}
+	p.typeAtTerminal(command, row.edit)
+	if row.afterwards != nil {
+		row.afterwards(p)
+	}
+	p.waitHealthy()
+	p.hasData()
+}
+
+// commandInText leaves out the shortened lines of events.
+var commandInText = regexp.MustCompile(`(?m)(?:^ +|: )(kubectl [^…\n]*)$`)
+
+func firstCommand(status string) string {
+	if found := commandInText.FindStringSubmatch(status); found != nil {
+		return found[1]
+	}
+	return ""
+}
+
+// shows says whether the status has a reason in a condition, or has the message of a reason without conditions.
+func (*patient) shows(status string, why finding.Reason) bool {
+	if entry := finding.Lookup(why); len(entry.Conditions) == 0 {
+		return strings.Contains(strings.Join(strings.Fields(status), " "), strings.TrimSuffix(entry.Message, "."))
+	}
+	return regexp.MustCompile(`=\w+ ` + string(why) + `\b`).MatchString(status)
+}
+
+// waitStatus returns the output of status once it is current, and as wanted.
+func (p *patient) waitStatus(what string, wanted func(status string) bool) (status string) {
+	p.Helper()
+	program, err := p.pluginProgram(p.Context())
+	p.must(err)
+	p.waitOr(func(err error) { p.Fatalf("%v\n%s", err, status) }, what, restorePatience, eachSecond(func() (string, bool) {
+		status, _ = p.run(p.Context(), nil, program, "status", p.target, "-n", p.namespace) // Its code is 0 for many problems.
+		isBehind := strings.Contains(status, "check whether Crossplane runs") || strings.Contains(status, "after the next reconciliation")
+		return fmt.Sprint(p.problems(), " ", firstCommand(status)), !isBehind && wanted(status)
+	}))
+	return status
+}
+
+// problems are the reasons in the conditions that are not good. A new Chroma need not have a backup.
+func (p *patient) problems() (reasons []finding.Reason) {
+	for _, condition := range p.state().Conditions {
+		entry := finding.Lookup(finding.Reason(condition.Reason))
+		if len(entry.Conditions) > 0 && entry.Level != finding.Good && entry.Reason != finding.BackupPending {
+			reasons = append(reasons, entry.Reason)
+		}
+	}
+	return reasons
+}
+
+func (p *patient) waitHealthy() {
+	p.Helper()
+	p.waitStatus("no problem", func(status string) bool {
+		state, hasAdvice := p.state(), strings.Contains(status, "\nNext steps") || strings.Contains(status, "\nWarnings")
+		return !hasAdvice && state.isReady() && !state.Restore.AwaitsBackup() && len(p.problems()) == 0
+	})
+}
+
+// typeAtTerminal runs a line, and answers each question with y. An editor applies a script of sed.
+func (p *patient) typeAtTerminal(line, edit string) {
+	p.Helper()
+	program, err := p.pluginProgram(p.Context())
+	p.must(err)
+	p.must(os.WriteFile(filepath.Join(p.home, "edit.sed"), []byte(edit), 0o600))
+	ctx, cancel := context.WithTimeout(p.Context(), restorePatience)
+	defer cancel()
+	cmd := p.command(ctx, "bash", "-ec", `cd "$1"
+PATH=$2:$PATH TERM=dumb SHELL=/bin/sh KUBE_EDITOR="sed -i -f edit.sed" exec script -qec "$3" /dev/null`,
+		"bash", p.home, filepath.Dir(program), line)
+	user := &agreeingUser{}
+	user.keyboard, err = cmd.StdinPipe()
+	p.must(err)
+	cmd.Stdout, cmd.Stderr = user, user
+	err = cmd.Run()
+	p.Logf("$ %s\n%s", line, user.screen)
+	p.must(err)
+}
+
+type agreeingUser struct {
+	keyboard io.Writer
+	screen   []byte
+}
+
+func (u *agreeingUser) Write(text []byte) (_ int, err error) {
+	u.screen = append(u.screen, text...)
+	if bytes.HasSuffix(u.screen, []byte("[y/N] ")) {
+		_, err = io.WriteString(u.keyboard, "y\n")
+	}
+	return len(text), err
+}
