@@ -77,18 +77,26 @@ const (
 
 // Stage of a command on a single node.
 func (i Intent) Stage(command string, v *live.View) Stage {
-	last, pending, known := v.Restore(), v.PendingRestore(), v.Chroma.Status.PVCUID
-	hasPVC, hasOld := Volume{PVC: v.PVC}.HasPVC(), known != "" && known == i.LostPVC
+	last, isPending := v.Restore(), v.PendingRestore() != nil
 	switch {
 	case i.Command != command:
 		return NotBegun
-	case i.ID == v.NextRestoreID() && (pending != nil || isUnchangedSince(v, i.Time)):
+	case i.ID == v.NextRestoreID() && (isPending || isUnchangedSince(v, i.Time)):
 		return Chosen
-	case last == nil, last.ID != i.ID, last.Replacement == "", pending != nil:
+	case last == nil, last.ID != i.ID, isPending:
 		return NotBegun
-	case hasOld && hasPVC:
+	}
+	return i.stageOfAnswered(v, last)
+}
+
+// stageOfAnswered is for a request that the status has.
+func (i Intent) stageOfAnswered(v *live.View, last *chroma.RestoreStatus) Stage {
+	known, hasPVC := v.Chroma.Status.PVCUID, Volume{PVC: v.PVC}.HasPVC()
+	hasOld := known != "" && known == i.LostPVC
+	switch {
+	case hasOld && hasPVC && (last.Runs() || isUnchangedSince(v, i.Time)): // The request can have timed out.
 		return Chosen
-	case !hasOld && known != "" && !hasPVC: // The new PVC is lost too.
+	case last.Replacement == "", !hasOld && known != "" && !hasPVC: // It was refused, or the new PVC is lost too.
 		return NotBegun
 	case last.Runs(), last.AwaitsBackup():
 		return Released

@@ -41,7 +41,10 @@ func (o *restoreOptions) chooseWhole(
 			continue
 		}
 		if at := slices.IndexFunc(all, func(b chroma.BackupStatus) bool { return b.Snapshot == known.Snapshot }); at >= 0 {
-			all[at] = *known // The repository does not have all warnings.
+			// The repository does not have all warnings, but only it marks the first backup of a replaced volume.
+			reported := *known
+			reported.ConfirmedLoss = all[at].ConfirmedLoss
+			all[at] = reported
 		} else if listErr != nil {
 			all = append(all, *known)
 		}

@@ -94,11 +94,22 @@ func (f *follower) look(ctx context.Context, v *live.View) (state string, done b
 		return "", false, exit.Errorf(exit.Unhealthy, "the restore failed %d times, and the function keeps trying: %s\n%s",
 			failures, cmp.Or(last.Message, condition.Message), seeStatus(v))
 	}
+	return fmt.Sprintf("%s: %s", last.Phase, cmp.Or(status.Stalled(v), waiting, progressOf(v))), false, nil
+}
+
+// progressOf a running restore, from the conditions.
+func progressOf(v *live.View) string {
+	restored := live.ConditionOf(v.Reported(), string(finding.DataRestored))
 	server := live.ConditionOf(v.Reported(), string(finding.ServerReady))
-	if condition.Reason == string(finding.RestoreWaiting) && server.Status == "False" {
-		condition.Message = "The restore waits for the server. " + server.Message
+	lost := currentRequest(v).LostPVC
+	isGivenUp := lost != "" && lost == live.Text(v.Reported(), "status", "pvcUID")
+	switch {
+	case isGivenUp && (v.Pod == nil || v.Pod.GetDeletionTimestamp() == nil): // Their advice is about the old volume.
+		return "The restore waits until the old PVC is gone."
+	case restored.Reason == string(finding.RestoreWaiting) && server.Status == "False":
+		return "The restore waits for the server. " + server.Message
 	}
-	return fmt.Sprintf("%s: %s", last.Phase, cmp.Or(status.Stalled(v), waiting, condition.Message)), false, nil
+	return restored.Message
 }
 
 // lack is a line about the data that a restore has left out, or empty.

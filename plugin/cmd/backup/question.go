@@ -70,7 +70,7 @@ func (r *replacement) returningData() string {
 	case r.canGrow():
 		return text + "The continuous backup adds steps to it until the server stops. To undo writes, use --at."
 	case r.replace:
-		text += "It lacks all writes after " + live.Timestamp(chosen.Time.Time) + "."
+		text += "All writes after " + live.Timestamp(chosen.Time.Time) + " are left out."
 	default:
 		text += "All writes after " + live.Timestamp(chosen.Time.Time) + " are lost."
 	}

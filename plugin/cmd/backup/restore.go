@@ -237,7 +237,8 @@ func (o *restoreOptions) checkName(ctx context.Context, namespace, snapshot stri
 	case found == nil:
 		found, err = o.Cluster.Find(ctx, cluster.PersistentVolumeClaim(), namespace, chroma.PVCName(o.name))
 	case !isDistributed(found):
-		into = ", or replace all data of this Chroma: " + o.replaceCommand(found, snapshot)
+		into = fmt.Sprintf(", with --of %s. To replace all data of this Chroma instead: %s",
+			cmp.Or(o.of, o.name), o.replaceCommand(found, snapshot))
 	case o.rewind == nil:
 		into = ", or restore into this Chroma: " + o.intoCommand(found, snapshot)
 	}

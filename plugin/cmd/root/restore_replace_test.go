@@ -26,6 +26,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/plugin/live"
 	"github.com/function-chroma/function-chroma/plugin/replace"
+	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
 )
 
@@ -185,10 +186,15 @@ func TestReplaceInEachState(t *testing.T) {
 		before     func(*replacing)
 		jobs, want string
 	}{
-		"Ready":       {func(r *replacing) { r.edit("{backup: {keep: {last: 1}}}") }, saved, "bbbb0001 has the abandoned writes until 2026"},
+		"Ready":       {func(r *replacing) { r.edit("{backup: {keep: {last: 1}}}") }, saved, "in the backup bbbb0001, which ends at 2026"},
 		"BackupFails": {func(r *replacing) { r.failing = "backup" }, saved, "only on the old volume: the backup failed"},
 		"Hibernated":  {func(r *replacing) { r.edit("{hibernate: true}") }, unsaved, "No backup has later writes"},
 		"Terminating": {func(r *replacing) { r.remove(cluster.PersistentVolumeClaim()) }, saved, `"Delete"}}'`},
+		"Emptied": {func(r *replacing) {
+			r.EmptyVolume(r.pvcs[0].GetUID())
+			r.Advance(2 * time.Minute)
+			r.run("status demo", exit.Unhealthy, "", "DataMissing")
+		}, unsaved, "cannot save its last writes"},
 		"Stuck": {func(r *replacing) {
 			r.SetUnschedulable(true)
 			r.remove(cluster.Pod())
@@ -219,6 +225,28 @@ func TestReplaceLostPVCAndBlockedRestoreOfClaim(t *testing.T) {
 	r.fill = good
 	r.do("restore cccc --into demo --replace --yes", exit.Fine, "This stops the running restore", "latest is unchanged")
 	r.wantTold("--snapshot=cccc1111", true)
+	r.wantPolicies("Delete", "Retain", "Delete")
+}
+
+func TestReplaceAwaitedServerWithoutFinalBackup(t *testing.T) {
+	r := newReplacing(t, "backup")
+	r.remove(cluster.PersistentVolumeClaim(), cluster.Pod())
+	r.SetImageFault(r.backups[0].Image, simulator.ImageFault{NeverReady: true})
+	r.run(intoDemo+"--yes --timeout 20s", exit.TimedOut, "chromas")
+	r.save("cccc1111", r.Now())
+	r.run(intoDemo+"--yes", exit.Refused, "", "only waits for the server", "--replace")
+	r.EachSecond = func() {
+		if r.provision(); r.Store().ByUID(r.pvcs[1].GetUID()) == nil {
+			r.SetImageFault(r.backups[0].Image, simulator.ImageFault{})
+		}
+	}
+	r.fault = func(_ http.ResponseWriter, request *http.Request) bool { // The Jobs of the simulator never fail.
+		if strings.HasSuffix(request.URL.Path, "/chromas/demo") && live.RestoreOf(r.demo()).Replacement == chroma.ReplacementBackedUp {
+			set("Chroma", "demo", "{status: {restore: {replacement: NotBackedUp}}}")(r.Server)
+		}
+		return false
+	}
+	r.do(replaceDemo, exit.Unhealthy, "Restored the files.", "kubectl chroma backup create -n default demo --wait")
 	r.wantPolicies("Delete", "Retain", "Delete")
 }
 
@@ -272,6 +300,7 @@ func TestReplaceNeedsNewFunction(t *testing.T) {
 	})
 	r.do(replaceDemo, exit.Refused, "too old for --replace", "install --apply")
 	r.wantPolicies("Retain")
+	r.do(intoDemo+"--replace", exit.Usage, "gets the backup aaaa1111") // The first run has made a later one.
 }
 
 // stopAt ends a command at its first real write with a part in its path or its body.
