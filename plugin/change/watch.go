@@ -28,8 +28,8 @@ func (o *Options) Reread(ctx context.Context, v *live.View) (*live.View, error) 
 		return nil, err
 	}
 	if object.GetUID() != v.Object.GetUID() {
-		return nil, exit.Errorf(exit.Unhealthy, "%s was deleted and created again. To see its state, use kubectl chroma status",
-			Name(object))
+		return nil, exit.Errorf(exit.Unhealthy,
+			"%s was deleted and created again. To see its state, use kubectl chroma status", Name(object))
 	}
 	now, err := live.Basis(ctx, o.Cluster, object, o.Now())
 	if err == nil && v.IsClaim() && v.XR != nil { // The status of the claim would be a step back.

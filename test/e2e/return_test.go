@@ -42,11 +42,12 @@ func TestGoBackAndReturn(t *testing.T) {
 
 	t.Log("Return to the first volume, and delete the second one.")
 	second := c.pvc("demo").Spec.VolumeName
-	output = c.obey(fine, output, "volume accept", "--yes", "--timeout=3m")
+	output = c.obey(refused, output, "volume accept", "--yes", "--timeout=3m")
+	setVersion("1.5.90")
+	_, next, _ := strings.Cut(output, "To continue")
+	c.says(c.obey(fine, next, "volume accept", "--timeout=3m"), "The returned data is now latest")
 	c.says(c.kubectl("get", "pv", first), "Retain Bound")
 	c.says(c.kubectl("get", "pv", second), "Retain Released")
-	c.says(c.shown(refused, "restore", "latest", "--into=demo", "--replace", "--yes"), "may not open it")
-	setVersion("1.5.90")
 	c.waitReady("demo", "1.5.90")
 	hasRecords(after)
 	c.says(c.kubectl(strings.Fields(c.printed(output, "kubectl delete pv"))[1:]...), second, "deleted")

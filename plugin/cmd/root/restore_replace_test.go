@@ -371,3 +371,18 @@ func TestReturnToRetainedVolume(t *testing.T) {
 	}
 	r.run("volume accept demo --yes --volume foreign", exit.Refused, "", "can have other data")
 }
+
+func TestReturnToUpgradedVolume(t *testing.T) {
+	r := newReplacing(t, "backup")
+	old := r.backups[0].Image
+	r.edit("{image: docker.io/chromadb/chroma:1.5.90}")
+	r.edit("{image: " + old + "}")
+	r.do(replaceDemo, exit.Fine, "in the backup bbbb0001")
+	if got := live.Text(r.demo(), "status", "image"); got != old {
+		t.Errorf("want the image %s, got %s", old, got)
+	}
+	line := "volume accept demo --yes --volume " + r.volume(0)
+	r.do(line, exit.Refused, "1.5.90", "To continue")
+	r.edit("{image: docker.io/chromadb/chroma:1.5.90}")
+	r.do(line, exit.Fine, "The returned data is now latest.")
+}

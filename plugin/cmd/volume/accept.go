@@ -34,9 +34,9 @@ Without --new, the Chroma uses the PVC that now has the name of the lost PVC, fo
 snapshot. With --new, the Chroma starts with an empty PVC, without the lost data. --new needs the name to be free: delete
 an existing PVC first.
 
-With --volume, the Chroma returns to a PersistentVolume that restore --replace has retained. The command stops the server,
-and retains its volume too. It ends with a backup, so that the returned data is the latest. After an interruption, run the
-same command.`,
+With --volume, the Chroma returns to a PersistentVolume that restore --replace has retained. The command stops the
+server, and retains its volume too. It ends with a backup, so that the returned data is the latest. After an
+interruption, run the same command.`,
 		Example: `  # Use the PVC that was restored under the old name
   kubectl chroma volume accept demo
 

@@ -61,6 +61,7 @@ func (o *acceptOptions) decideReturn(ctx context.Context, v *live.View) (change.
 		return change.Action{}, err
 	}
 	return change.Action{
+		Notes:       []string{"if that volume has had a newer version than spec.image, no server starts until you set it"},
 		Explanation: strings.Join(append([]string{replace.LastWritesOf(v).String()}, c.newer.Fate()...), "\n"),
 		Question:    fmt.Sprintf("Return %s to the data on PersistentVolume %s?", name, o.retained),
 		Write:       c.run,
@@ -215,15 +216,21 @@ func (c *comeback) start(ctx context.Context) error {
 	if c.Dry() {
 		return nil
 	}
-	if err := c.await(ctx, "the PVC", func(*live.View) (bool, error) { return c.isBound(), nil }); err != nil {
+	err := c.await(ctx, "the PVC to be bound", func(v *live.View) (bool, error) {
+		return c.isBound() && live.Text(v.PVC, "status", "phase") == string(corev1.ClaimBound), nil
+	})
+	if err != nil {
 		return err
 	}
 	uid := string(c.view.PVC.GetUID())
 	if err := c.Annotate(ctx, c.view.Object, map[string]any{c.keyFor(c.view): uid}); err != nil {
 		return err
 	}
-	err := c.await(ctx, "the server", func(v *live.View) (bool, error) {
-		return v.Chroma.Status.PVCUID == uid && serverOf(v).Reason == string(finding.PodReady), nil
+	err = c.await(ctx, "the server", func(v *live.View) (bool, error) {
+		if v.Chroma.Status.PVCUID != uid {
+			return false, nil
+		}
+		return serverOf(v).Reason == string(finding.PodReady), refusalOfImage(v)
 	})
 	if err != nil {
 		return err
@@ -274,6 +281,20 @@ func (c *comeback) await(ctx context.Context, what string, isDone func(*live.Vie
 		done, err := isDone(now)
 		return cmp.Or(status.Stalled(now), state), done, err
 	})
+}
+
+// refusalOfImage is an error if no server starts until the user acts. Only the agent sees the version of a volume.
+func refusalOfImage(v *live.View) error {
+	refusals := []finding.Reason{
+		finding.Downgrade, finding.DowngradeChangesFormat, finding.ProductChange, finding.ProductChangeNotKnown,
+		finding.UpgradeNotKnown,
+	}
+	server := serverOf(v)
+	if status.Behind(v) || !slices.Contains(refusals, finding.Reason(server.Reason)) {
+		return nil
+	}
+	return exit.Errorf(exit.Refused, "the volume is back, but spec.image may not open it. Set the image that it had. %s",
+		server.Message)
 }
 
 func serverOf(v *live.View) v1.Condition {
