@@ -8,6 +8,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/backup"
@@ -74,6 +75,7 @@ func (r Restore) Decide(in feature.Input, target Target) (feature.Result, Memory
 	if before := r.Remembered.Status; before != nil && before.AwaitsBackup() != next.Status.AwaitsBackup() {
 		result.TTL = ttlStep
 	}
+	result.TTL = feature.Sooner(result.TTL, r.ttlOfLoss(types.UID(target.Storage)))
 	if needsPod(next.Status) {
 		result.TTL = feature.Sooner(feature.TTLWaiting, r.backoff())
 		if before := r.Remembered.Status; before != nil && (before.Pod != r.status.Pod || before.ID != r.status.ID) {
@@ -81,6 +83,17 @@ func (r Restore) Decide(in feature.Input, target Target) (feature.Result, Memory
 		}
 	}
 	return result, next
+}
+
+// ttlOfLoss looks for the deletion of a PVC, which causes no event. The plugin deletes it right after its request.
+func (r Restore) ttlOfLoss(pvc types.UID) time.Duration {
+	switch {
+	case !r.AwaitsLoss(pvc):
+		return 0
+	case r.Now.Sub(r.status.Time.Time) < feature.TTLWaiting:
+		return ttlStep
+	}
+	return feature.TTLWaiting
 }
 
 // obstacle says why the phase can get no Pod, and why the result of its Pod does not count yet.

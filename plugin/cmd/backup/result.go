@@ -94,7 +94,7 @@ func (r *replacement) printAbandoned(ctx context.Context) {
 	case last == nil, last.Snapshot == r.request.Snapshot && r.request.At == nil:
 		fmt.Fprintln(r.Streams.Out, "No backup has later writes of the old volume.")
 	default:
-		fmt.Fprintf(r.Streams.Out, "The abandoned writes are in the backup %.8s, which ends at %s.\n",
+		fmt.Fprintf(r.Streams.Out, "The backup %.8s has the abandoned writes until %s.\n",
 			last.Snapshot, live.Timestamp(last.Time.Time))
 	}
 }

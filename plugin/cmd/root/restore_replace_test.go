@@ -76,6 +76,9 @@ func (r *replacing) provision() {
 	r.pvcs = append(r.pvcs, pvc)
 	if name == r.volume(0) && len(r.pvcs) > 1 {
 		r.CloneVolume(r.pvcs[0].GetUID(), pvc.GetUID())
+		// Kubernetes binds a PVC with a volumeName at once, but the simulator waits for a Node.
+		const key = "volume.kubernetes.io/selected-node"
+		r.Patch(cluster.PersistentVolumeClaim(), "demo-1", fmt.Sprintf("metadata: {annotations: {%s: %q}}", key, r.pvcs[0].GetAnnotations()[key]))
 		return
 	}
 	err := r.Apply(parsed(fmt.Sprintf(`{apiVersion: v1, kind: PersistentVolume, metadata: {name: %s, annotations: {pv.kubernetes.io/provisioned-by: disks}}, `+
@@ -137,11 +140,11 @@ func (r *replacing) runJob(job *unstructured.Unstructured) {
 	r.pod = podOfJob(job, "x", r.end)
 }
 
-// do is run for a command with any writes.
+// do is run for a command with any writes. No step may wait for the reconciliation that comes each minute.
 func (r *replacing) do(line string, code exit.Code, texts ...string) {
 	r.t.Helper()
 	requests := len(r.Server.Requests())
-	got := r.Command(strings.Fields(line + " -n default --timeout=3m")...)
+	got := r.Command(slices.Insert(strings.Fields(line), 2, "-n=default", "--timeout=40s")...)
 	words := strings.Join(strings.Fields(got.Out+got.Err), " ")
 	if got.Code != code || slices.ContainsFunc(texts, func(text string) bool { return !strings.Contains(words, text) }) {
 		r.t.Fatalf("%s: want exit code %d and %q, got:\n%s", line, code, texts, got)
@@ -186,7 +189,7 @@ func TestReplaceInEachState(t *testing.T) {
 		before     func(*replacing)
 		jobs, want string
 	}{
-		"Ready":       {func(r *replacing) { r.edit("{backup: {keep: {last: 1}}}") }, saved, "in the backup bbbb0001, which ends at 2026"},
+		"Ready":       {func(r *replacing) { r.edit("{backup: {keep: {last: 1}}}") }, saved, "bbbb0001 has the abandoned writes until 2026"},
 		"BackupFails": {func(r *replacing) { r.failing = "backup" }, saved, "only on the old volume: the backup failed"},
 		"Hibernated":  {func(r *replacing) { r.edit("{hibernate: true}") }, unsaved, "No backup has later writes"},
 		"Terminating": {func(r *replacing) { r.remove(cluster.PersistentVolumeClaim()) }, saved, `"Delete"}}'`},
@@ -220,7 +223,7 @@ func TestReplaceLostPVCAndBlockedRestoreOfClaim(t *testing.T) {
 	r.remove(cluster.PersistentVolumeClaim(), cluster.Pod())
 	good := r.fill
 	r.fill = ending{code: 1, message: "connection refused"}
-	r.do(replaceDemo, exit.Unhealthy, "keeps trying")
+	r.do(replaceDemo+"--timeout=3m", exit.Unhealthy, "keeps trying")
 	r.save("cccc1111", r.Now())
 	r.fill = good
 	r.do("restore cccc --into demo --replace --yes", exit.Fine, "This stops the running restore", "latest is unchanged")
@@ -350,7 +353,7 @@ func TestReplaceKeepsRelativeTime(t *testing.T) {
 func TestReturnToRetainedVolume(t *testing.T) {
 	r := newReplacing(t, "backup")
 	r.fill = ending{code: 1, message: "connection refused"}
-	r.do(replaceDemo, exit.Unhealthy, "keeps trying")
+	r.do(replaceDemo+"--timeout=3m", exit.Unhealthy, "keeps trying")
 	line := "volume accept demo --volume " + r.volume(0)
 	r.do(line, exit.Usage, r.volume(1)+" stays with its data")
 	line += " --yes"
@@ -377,7 +380,7 @@ func TestReturnToUpgradedVolume(t *testing.T) {
 	old := r.backups[0].Image
 	r.edit("{image: docker.io/chromadb/chroma:1.5.90}")
 	r.edit("{image: " + old + "}")
-	r.do(replaceDemo, exit.Fine, "in the backup bbbb0001")
+	r.do(replaceDemo, exit.Fine, "bbbb0001 has the abandoned")
 	if got := live.Text(r.demo(), "status", "image"); got != old {
 		t.Errorf("want the image %s, got %s", old, got)
 	}
