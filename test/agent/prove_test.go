@@ -16,7 +16,10 @@ func TestListingReadsChosenBackup(t *testing.T) {
 	skip.Slow(t)
 	r := newSmallRepository(t)
 	read := func(secret []string, id string) (string, bool) {
-		return run(t, append(slices.Clone(secret), arguments.VariableReadSnapshot+"="+id), "snapshots", "--of=apps/demo")
+		command := agent(t, "snapshots", "--of=apps/demo", "--restic="+restic(t), "--termination-log="+os.DevNull)
+		command.Env = slices.Concat(command.Env, secret, []string{arguments.VariableReadSnapshot + "=" + id})
+		text, err := command.CombinedOutput() // The plugin reads both from the log.
+		return string(text), err == nil
 	}
 	var list []v1alpha1.BackupStatus
 	must(t, json.Unmarshal([]byte(listEndingAt(t, r.secret, "apps/demo", "")), &list))
