@@ -51,7 +51,7 @@ func (l Loss) text(at Backup) string {
 		from.ID, coverage.Text(from.Time), from.Records, max(1, from.Size/1e6), at.ID, at.Records)
 	if !from.at.IsZero() {
 		text = fmt.Sprintf("The server had %d records until about %s, and the backup %.8s has %d. "+
-			"kubectl chroma restore %.8s --at %[2]s brings them back.",
+			"The backup %.8s has them at that time.",
 			from.Records, coverage.Text(from.at), at.ID, at.Records, from.ID)
 	}
 	switch {

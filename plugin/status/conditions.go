@@ -60,7 +60,7 @@ func (p printer) list(title string, s v1.Status, conditions []v1.Condition) {
 			since = p.palette.Faint("  for " + age)
 		}
 		fmt.Fprintf(p.out, "  %s%s\n", paint(fmt.Sprintf("%s=%s %s", condition.Type, condition.Status, condition.Reason)), since)
-		if !p.verbose && !fine(condition) { // The next steps have the command.
+		if !p.verbose { // The next steps have the commands of the problems.
 			condition.Message, _ = cutCommand(condition)
 		}
 		// The headline has the message of the reason that needs attention.
