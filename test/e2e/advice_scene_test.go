@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
@@ -108,6 +109,7 @@ func (p *patient) waitStatus(what string, wanted func(status string) bool) (stat
 	program, err := p.pluginProgram(p.Context())
 	p.must(err)
 	p.waitOr(func(err error) { p.Fatalf("%v\n%s", err, status) }, what, restorePatience, eachSecond(func() (string, bool) {
+		time.Sleep(2 * time.Second)                                                         // Each call runs the function.
 		status, _ = p.run(p.Context(), nil, program, "status", p.target, "-n", p.namespace) // Its code is 0 for many problems.
 		isBehind := strings.Contains(status, "check whether Crossplane runs") || strings.Contains(status, "after the next reconciliation")
 		return fmt.Sprint(p.problems(), " ", firstCommand(status)), !isBehind && wanted(status)

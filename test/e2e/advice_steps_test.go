@@ -130,20 +130,18 @@ func zeroPageOfMetadata(p *patient) {
 }
 
 func dropLog(p *patient) {
+	plain := dataset.Default("plain")
 	p.stopKeepingLog("demo")
+	// Chroma deletes the log after a write. This one changes no record.
+	p.must(dataset.Delete(p.Context(), p.single.admin(), plain, "absent"))
 	p.waitReason("DataIntact", "LogIncomplete")
 }
 
-// fillIndex writes so many records that Chroma saves the index, and deletes a log that it need not keep.
+// fillIndex writes so many records that Chroma saves the index. Only then can it delete their log.
 func fillIndex(p *patient) {
-	maps.Copy(p.single.data[dataset.Default("plain")].Records, p.single.random.Records(1000, 8))
-	rewriteIndex(p)
-}
-
-// rewriteIndex changes no record.
-func rewriteIndex(p *patient) {
-	plain := dataset.Default("plain")
-	p.must(dataset.Write(p.Context(), p.single.admin(), plain, "upsert", p.single.data[plain].Records))
+	plain, added := dataset.Default("plain"), p.single.random.Records(1000, 8)
+	p.must(dataset.Write(p.Context(), p.single.admin(), plain, "add", added))
+	maps.Copy(p.single.data[plain].Records, added)
 }
 
 func (p *patient) addCollection(name string, records, dimension int) {

@@ -22,7 +22,7 @@ type advice struct {
 	correct step
 	// edit is what the user does in kubectl edit, for a value that only the user knows.
 	edit string
-	// afterwards is what the advice asks for in words after its command.
+	// afterwards is what the advice asks for in words, or what the next row needs.
 	afterwards step
 
 	// outside says why no command in the cluster can end the problem.
@@ -49,7 +49,7 @@ func TestAdvice(t *testing.T) {
 					continue
 				}
 				if shared == nil {
-					shared = group.admit(t, strconv.Itoa(7200+50*i+j))
+					shared = group.admit(t, strconv.Itoa(7600+20*i+j))
 				}
 				if !t.Run(string(row.reasons[0])+row.variant, func(t *testing.T) { shared.treat(t, row) }) {
 					shared.dump()
@@ -83,17 +83,24 @@ var adviceTable = []struct {
 		{reasons: reasons{finding.NodeLost}, outside: "The machine must be started or shut down. TestDrainAndLostNode then sets the taint."},
 	}},
 	{"Data", singlePatient, []advice{
-		{reasons: reasons{finding.LogIncomplete, finding.BackupNeedsLog}, provoke: dropLog},
-		{reasons: reasons{finding.HistoryWithoutLog, finding.LogIncomplete}, provoke: inTurn(setSpec(`storage: {keepLog: false, history: 48h}`), serverRuns)},
 		{reasons: reasons{finding.HistoryTooShort}, provoke: inTurn(setSpec(`storage: {history: 1h}`), serverRuns)},
 		{reasons: reasons{finding.CompactInvalid}, provoke: runKubectl("annotate --overwrite chroma demo " + chroma.AnnotationCompact + "=now!")},
 		{reasons: reasons{finding.CompactIncomplete}, provoke: inTurn(leaveOldIndex, requestCompaction, serverRuns)},
 		{reasons: reasons{finding.CompactFailed}, provoke: inTurn(killCompaction, serverRuns)},
 		{reasons: reasons{finding.CompactUnsupported}, provoke: inTurn(disableAgent, requestCompaction, waitFor("Compacted", "CompactUnsupported"), enableAgent)},
-		{reasons: reasons{finding.NotChecked, finding.BackupNeedsAgent}, provoke: inTurn(disableAgent, deletePod, serverRuns, enableAgent)},
-		{reasons: reasons{finding.BackupIncomplete}, provoke: inTurn(dropLog, fillIndex, startBackup, waitFor("BackupReady", "BackupIncomplete"), deleteJobs)},
-		{reasons: reasons{finding.IndexDamaged}, provoke: inTurn(fillIndex, saveAll, dropLog, rewriteIndex, truncateIndexes, serverRuns)},
+		{
+			reasons:    reasons{finding.NotChecked, finding.BackupNeedsAgent},
+			provoke:    inTurn(disableAgent, setSpec(`access: null`), serverRuns, enableAgent),
+			afterwards: inTurn((*patient).waitHealthy, applyAgain),
+		},
 		{reasons: reasons{finding.ServerStalled}, unproven: "The function restarts the server itself, as TestStalledServerRecovers shows. The command is for a repair that has failed."},
+	}},
+	{"Log", singlePatient, []advice{
+		{reasons: reasons{finding.LogIncomplete, finding.BackupNeedsLog}, provoke: inTurn(fillIndex, dropLog)},
+		{reasons: reasons{finding.BackupIncomplete}, provoke: inTurn(fillIndex, dropLog, startBackup, waitFor("BackupReady", "BackupIncomplete"), deleteJobs)},
+		{reasons: reasons{finding.IndexDamaged}, provoke: inTurn(fillIndex, saveAll, dropLog, truncateIndexes, serverRuns)},
+		// This row removes the backups, so it is the last one.
+		{reasons: reasons{finding.HistoryWithoutLog, finding.LogIncomplete}, provoke: inTurn(setSpec(`backup: null, storage: {keepLog: false, history: 48h}`), serverRuns)},
 	}},
 	{"Limits", singlePatient, []advice{
 		{reasons: reasons{finding.CompactNoSpace}, provoke: inTurn(moveToSmallDisk, requestCompaction, serverRuns), correct: enlargeDisk},
