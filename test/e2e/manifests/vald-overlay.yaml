@@ -1,5 +1,6 @@
 # With these values, several Valds share the one Node, start and stop quickly, and survive a busy machine.
 defaults:
+  observability: {enabled: false} # The cluster has no collector.
   server_config:
     servers:
       grpc: {server: {probe_wait_time: 1ms}}
