@@ -10,6 +10,7 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
 // Restored is the last successful restore of an object. Zero: none is known.
@@ -71,7 +72,7 @@ func (r Restored) EndLoss(last *chroma.BackupStatus) *chroma.BackupStatus {
 	}
 	ended := *last
 	ended.Loss = nil
-	ended.Message = strings.TrimSpace(fmt.Sprintf("%s The backup %.8s has been restored since.", last.Message, r.snapshot))
+	ended.Message = finding.Append(last.Message, fmt.Sprintf("The backup %.8s has been restored since.", r.snapshot))
 	return &ended
 }
 

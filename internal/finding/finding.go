@@ -83,12 +83,17 @@ func (f Finding) Text() string {
 func (f Finding) Message() string {
 	text, fixes := f.Text(), f.Fixes()
 	if f.Level() != Waiting && len(fixes) > 0 {
-		if lastCommand.MatchString(text) {
-			return text + "\n" + fixes[0].String()
-		}
-		text = strings.TrimSpace(text + " " + fixes[0].String())
+		return Append(text, fixes[0].String())
 	}
 	return text
+}
+
+// Append a sentence to a text. After a command it starts a new line, so that a user can copy the command.
+func Append(text, next string) string {
+	if lastCommand.MatchString(text) {
+		return text + "\n" + next
+	}
+	return strings.TrimSpace(text + " " + next)
 }
 
 // Fixes that apply: those whose placeholders all have a fact.
@@ -191,7 +196,7 @@ func Join(findings []Finding) Finding {
 	}
 	first := findings[0]
 	for _, other := range findings[1:] {
-		first.Detail = strings.TrimSpace(first.Detail + " Also: " + other.Text())
+		first.Detail = Append(first.Detail, "Also: "+other.Text())
 	}
 	return first
 }

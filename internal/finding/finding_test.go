@@ -23,6 +23,10 @@ func TestMessageEndsWithFirstFix(t *testing.T) {
 			Finding{Reason: DefinitionOlder, Detail: "Run: kubectl get pods -n apps"},
 			Lookup(DefinitionOlder).Message + " Run: kubectl get pods -n apps\n" + Lookup(DefinitionOlder).Fixes[0].Purpose,
 		},
+		"CommandAndOther": {
+			Join([]Finding{{Detail: "Run: kubectl get pods -n apps"}, New(PodReady, demo)}),
+			"Run: kubectl get pods -n apps\nAlso: Pod demo-1 is ready.",
+		},
 		"AfterCommand": {Finding{Detail: "Run:\nkubectl get pods\nThen wait"}, "Run:\nkubectl get pods\nThen wait."},
 		"Unknown":      {Finding{Reason: "Unheard", Detail: "No entry!"}, "No entry!"},
 	}

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net"
+	"regexp"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/internal/valdclient"
 	"github.com/function-chroma/function-chroma/test/e2e/vald/standin"
@@ -134,9 +136,11 @@ func TestRestoreIsBaselineOfVald(t *testing.T) {
 	v.variables = append(v.variables, arguments.VariableValdRestarts+"="+string(restarts))
 	v.insert(1, "new", 30)
 	wantLoss(t, v.backUp("--uid=second", restored), good, "the agent agent-1 lost")
-	const annotate = "kubectl annotate valdoperatorrelease other -n apps --overwrite vald.vdaas.org/loss-handled=2"
-	if got := v.backUp("--uid=third", "--name=vald:other"); !strings.Contains(got.Message, annotate) {
-		t.Errorf("without an earlier backup of that name, want a suspect backup with the command, got %+v", got)
+	annotate := regexp.MustCompile(`kubectl annotate valdoperatorrelease other --overwrite vald.vdaas.org/loss-handled=\S+Z -n apps\n`)
+	condition := finding.New(finding.BackupSucceeded, finding.Facts{"name": "other", "namespace": "apps"})
+	condition.Detail = v.backUp("--uid=third", "--name=vald:other").Message
+	if got := condition.Message(); !annotate.MatchString(got) {
+		t.Errorf("without an earlier backup of that name, want a suspect backup whose command ends a line, got %q", got)
 	}
 
 	v.startEmpty(1)

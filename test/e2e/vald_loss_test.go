@@ -108,7 +108,9 @@ func TestValdLossUnderWrites(t *testing.T) {
 	loseAndAdd("first", 50)
 	s.says(s.shown(fine, "check", "vor/small", "--write=false"), "vald-agent-1 started empty")
 	s.says(backUp(), "The backup is suspect")
-	s.runPrinted(s.shown(fine, "status", "vor/small"), "kubectl annotate")
+	s.says(s.shown(fine, "status", "vor/small"), "AgentStartedEmpty", "kubectl annotate")
+	s.waitFor("BackupReady", "True", "BackupSucceeded", "The backup is suspect")
+	s.runPrinted(s.condition("BackupReady").Message, "kubectl annotate")
 	s.waitRestartsInCronJob(false)
 	backUp()
 

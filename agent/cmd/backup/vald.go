@@ -69,7 +69,7 @@ func valdRestarts() (restarts map[string]arguments.ValdRestart) {
 	return restarts
 }
 
-// annotateCommand accepts the restarts of some agents.
+// annotateCommand accepts the restarts of some agents. A condition recognizes a command by the namespace at its end.
 func (s saver) annotateCommand(agents []string) string {
 	var last time.Time
 	for agent, restart := range valdRestarts() {
@@ -77,9 +77,9 @@ func (s saver) annotateCommand(agents []string) string {
 			last = restart.Time
 		}
 	}
-	return fmt.Sprintf("kubectl annotate valdoperatorrelease %s -n %s --overwrite %s=%s",
-		strings.TrimPrefix(s.request.Of.Name, arguments.ValdBackupName("")), s.request.Of.Namespace,
-		valdv1.AnnotationLossHandled, last.UTC().Format(time.RFC3339))
+	return fmt.Sprintf("kubectl annotate valdoperatorrelease %s --overwrite %s=%s -n %s",
+		strings.TrimPrefix(s.request.Of.Name, arguments.ValdBackupName("")),
+		valdv1.AnnotationLossHandled, last.UTC().Format(time.RFC3339), s.request.Of.Namespace)
 }
 
 // compareReplicas logs the vectors whose replicas disagree, and returns a warning. The backup is good anyway.
