@@ -32,15 +32,27 @@ func addOtherProblems(v *live.View, out *v1.Status, conditions []v1.Condition) {
 			continue
 		}
 		_, step := cutCommand(condition)
-		isListed := slices.ContainsFunc(out.NextSteps, func(s v1.NextStep) bool { return s.Command == step.Command })
-		if step.Command != "" && !isListed && !strings.HasPrefix(step.Command, "kubectl chroma status ") {
+		if step.Command != "" && !strings.HasPrefix(step.Command, "kubectl chroma status ") {
 			step.Why = condition.Reason + ": " + step.Why
-			out.NextSteps = append(out.NextSteps, step)
+			out.NextSteps = withStep(out.NextSteps, step)
 		}
 	}
 	if out.Healthy && lacksBackupOfReplacement(*out) && fine(live.Find(conditions, string(finding.BackupReady))) {
 		out.NextSteps = append(out.NextSteps, stepsOf(finding.New(finding.BackupSucceeded, factsOf(v)).Fixes())...)
 	}
+}
+
+// withStep lists no command twice. A line that continues a listed command takes its place, and ends both problems.
+func withStep(steps []v1.NextStep, added v1.NextStep) []v1.NextStep {
+	for i, listed := range steps {
+		if listed.Command == added.Command {
+			return steps
+		}
+		if strings.HasPrefix(added.Command, listed.Command+" --wait && ") {
+			return slices.Replace(steps, i, i+1, added)
+		}
+	}
+	return append(steps, added)
 }
 
 // worstFirst returns the types of the conditions. A problem in an earlier one often causes those in the later ones.

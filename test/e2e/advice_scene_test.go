@@ -49,6 +49,7 @@ func singlePatient(t *testing.T, port string) *patient {
 	t.Helper()
 	c := newSingleNodeVictim(t, port, 12, map[string]any{"backup": yearlyBackup()})
 	c.setInFile("spec.backup.schedule", dailyLater)
+	c.setInFile("spec.crossplane.compositionRef.name", compositionOfChromas)
 	return admit(c.disaster)
 }
 

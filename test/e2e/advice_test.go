@@ -37,7 +37,9 @@ type advice struct {
 func TestAdvice(t *testing.T) {
 	for i, group := range adviceTable {
 		t.Run(group.name, func(t *testing.T) {
-			t.Parallel()
+			if group.name != groupOfAgent {
+				t.Parallel()
+			}
 			turns <- struct{}{}
 			t.Cleanup(func() { <-turns })
 			var shared *patient
@@ -49,7 +51,7 @@ func TestAdvice(t *testing.T) {
 					continue
 				}
 				if shared == nil {
-					shared = group.admit(t, strconv.Itoa(7600+20*i+j))
+					shared = group.admit(t, strconv.Itoa(7800+20*i+j))
 				}
 				if !t.Run(string(row.reasons[0])+row.variant, func(t *testing.T) { shared.treat(t, row) }) {
 					shared.dump()
@@ -60,6 +62,9 @@ func TestAdvice(t *testing.T) {
 		})
 	}
 }
+
+// groupOfAgent runs alone. It has a second Composition, which Crossplane can choose for any new Chroma.
+const groupOfAgent = "Agent"
 
 // adviceTable has groups of rows that share a patient. A test in internal/finding checks that it lacks no problem.
 var adviceTable = []struct {
@@ -87,12 +92,6 @@ var adviceTable = []struct {
 		{reasons: reasons{finding.CompactInvalid}, provoke: runKubectl("annotate --overwrite chroma demo " + chroma.AnnotationCompact + "=now!")},
 		{reasons: reasons{finding.CompactIncomplete}, provoke: inTurn(leaveOldIndex, requestCompaction, serverRuns)},
 		{reasons: reasons{finding.CompactFailed}, provoke: inTurn(killCompaction, serverRuns)},
-		{reasons: reasons{finding.CompactUnsupported}, provoke: inTurn(disableAgent, requestCompaction, waitFor("Compacted", "CompactUnsupported"), enableAgent)},
-		{
-			reasons:    reasons{finding.NotChecked, finding.BackupNeedsAgent},
-			provoke:    inTurn(disableAgent, setSpec(`access: null`), serverRuns, enableAgent),
-			afterwards: inTurn((*patient).waitHealthy, applyAgain),
-		},
 		{reasons: reasons{finding.ServerStalled}, unproven: "The function restarts the server itself, as TestStalledServerRecovers shows. The command is for a repair that has failed."},
 	}},
 	{"Log", singlePatient, []advice{
@@ -155,6 +154,14 @@ var adviceTable = []struct {
 		{reasons: reasons{finding.OnlyInMemory}, unproven: "Volumes need new agents, so no single command is safe. TestValdVolumes runs the printed ones."},
 		{reasons: reasons{finding.IndexNotRecorded}, unproven: "It ends by itself when the agents run, as TestValdIndexSettings shows."},
 		{reasons: reasons{finding.PVCHasOtherIndex, finding.AgentHasOtherIndex}, unproven: "The user chooses between the vectors and the new settings. TestValdIndexSettings does both."},
+	}},
+	{groupOfAgent, singlePatient, []advice{
+		{reasons: reasons{finding.CompactUnsupported}, provoke: inTurn(disableAgent, requestCompaction, waitFor("Compacted", "CompactUnsupported"), enableAgent)},
+		{
+			reasons:    reasons{finding.NotChecked, finding.BackupNeedsAgent},
+			provoke:    inTurn(disableAgent, setSpec(`access: null`), serverRuns, enableAgent),
+			afterwards: inTurn((*patient).waitHealthy, applyAgain),
+		},
 	}},
 	{"Distributed", nil, []advice{
 		{reasons: reasons{finding.PostgresOutdated, finding.BucketOutdated}, outside: "Only the tools of Postgres and of the store bring back their latest state."},
