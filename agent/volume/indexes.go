@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 
 	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
+	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
 )
 
@@ -23,6 +24,8 @@ func DigestIndexes(folder string, starts int, visit func(path string) error) (st
 			return fs.SkipDir
 		case err != nil:
 			return err
+		case name == state.RestoreFile: // It is a link, but leads nowhere.
+			return nil
 		case entry.IsDir():
 			return visit(filepath.Join(folder, name))
 		case !entry.Type().IsRegular(): // A link can lead to an index.

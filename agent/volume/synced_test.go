@@ -30,6 +30,10 @@ func TestAnotherNodeTrustsSyncedIndexes(t *testing.T) {
 	}{
 		"Drain":         {"a", func(*testing.T, string, string) {}, quick},
 		"FailedPrepare": {"b", func(*testing.T, string, string) {}, full},
+		"Restored": {"a", func(t *testing.T, folder, _ string) {
+			t.Helper()
+			must(t, state.Restore{ID: "on-create"}.Write(folder))
+		}, quick},
 		"LaterWrite": {"a", func(t *testing.T, _, index string) {
 			t.Helper()
 			must(t, os.Chtimes(filepath.Join(index, "index_metadata.pickle"), time.Time{}, time.Now()))
