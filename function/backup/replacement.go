@@ -2,6 +2,7 @@ package backup
 
 import (
 	"slices"
+	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -35,8 +36,29 @@ func (b Backups) planReplacementJob(server Server) protocol.Resource {
 	return protocol.Applied(chroma.RoleReplacementBackup, job)
 }
 
-// Replacement says how far the backup after a replacement is.
-func (b Backups) Replacement(state protocol.State) chroma.Replacement {
+// replacementStartTimeout ends the wait for a Job without a running Pod, which holds back the continuous backup.
+const replacementStartTimeout = 15 * time.Minute
+
+// Replacement says how far the backup after the last restore is. That restore and the last backup can be nil.
+func (b Backups) Replacement(
+	state protocol.State, restore *chroma.RestoreStatus, saved *chroma.BackupStatus,
+) chroma.ReplacementState {
+	if restore == nil {
+		return ""
+	}
+	runs := func(pod corev1.Pod) bool { return works(pod) && pod.Status.Phase == corev1.PodRunning }
+	switch ofJob := b.replacementOfJob(state); {
+	case saved != nil && saved.Time.After(restore.Time.Time) && !isAhead(saved, state.Now):
+		return chroma.ReplacementBackedUp
+	case ofJob == chroma.ReplacementBackingUp && state.Now.Sub(restore.Time.Time) > replacementStartTimeout &&
+		!slices.ContainsFunc(b.pods, runs):
+		return chroma.ReplacementNotBackedUp
+	default:
+		return ofJob
+	}
+}
+
+func (b Backups) replacementOfJob(state protocol.State) chroma.ReplacementState {
 	has := func(end batchv1.JobConditionType) bool {
 		return slices.ContainsFunc(b.replacementJob.Status.Conditions, func(c batchv1.JobCondition) bool {
 			return c.Type == end && c.Status == corev1.ConditionTrue
@@ -56,7 +78,7 @@ func (b Backups) Replacement(state protocol.State) chroma.Replacement {
 }
 
 // replacementInPods is for a Job that never ends, because the sidecar of a service mesh keeps its Pod running.
-func (b Backups) replacementInPods() chroma.Replacement {
+func (b Backups) replacementInPods() chroma.ReplacementState {
 	for _, pod := range b.pods {
 		if !metav1.IsControlledBy(&pod, b.replacementJob) {
 			continue

@@ -42,6 +42,8 @@ func (b Backup) finding(in feature.Input, server Server) finding.Finding {
 	switch failure := cmp.Or(failureOf(pod, in.Now), backup.StartFailure(pod, in.Now), b.eviction(in.Now)); {
 	case server.Spec.Hibernate:
 		return b.lastStep(in, server).found
+	case server.Restore.AwaitsBackup():
+		return because(finding.ContinuousPaused, "The steps begin after the first backup of the restored data.")
 	case server.Restoring:
 		return because(finding.ContinuousPaused, "No backup runs until the restore is verified.")
 	case !lost.None(): // Its containers still seem ready.

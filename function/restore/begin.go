@@ -29,7 +29,7 @@ type Subject struct {
 	// Volume is that of a single node.
 	Volume Volume
 	// Backup is the state of the backup that ends a replacement.
-	Backup chroma.Replacement
+	Backup chroma.ReplacementState
 }
 
 // Begin starts or ends the restore that the spec or a request asks for, and follows the filling of a volume.

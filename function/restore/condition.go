@@ -23,7 +23,7 @@ func (r Restore) finding(in feature.Input, target Target, obstacle finding.Findi
 		return finding.Finding{Reason: finding.RestoreCancelled, Detail: "The status has lost its state."}
 	case s.ID == "":
 		return finding.Finding{}
-	case r.AwaitsLoss(types.UID(target.Storage)):
+	case r.AwaitsPVCDeletion(types.UID(target.Storage)):
 		return finding.Finding{Reason: finding.RestoreWaiting, Detail: "The old PVC must be deleted first. " +
 			"If kubectl chroma restore was interrupted, run the same command again."}
 	case s.Phase == chroma.RestoreFilling && r.awaitsUser():

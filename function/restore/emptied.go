@@ -12,7 +12,12 @@ func (r Restore) followEmptied(v Volume) Restore {
 	if !v.Emptied || r.IsEmptied(v.UID) {
 		return r
 	}
-	if !r.AwaitsLoss(v.UID) {
+	switch {
+	case r.AwaitsPVCDeletion(v.UID):
+	case r.isUnsaved(): // The user's choice counts again, because latest would undo it.
+		r.status.Replacement = chroma.ReplacementRestoring
+		r = r.enter(chroma.RestoreFilling, "")
+	default:
 		r.status = chroma.RestoreStatus{ID: chroma.RestoreEmptied}
 		r = r.enter(chroma.RestoreFilling, "")
 	}

@@ -52,13 +52,13 @@ func (r Restore) Loss() Loss {
 	return Loss{PVC: types.UID(request.LostPVC), Declared: request.Replace && request.LostPVC != ""}
 }
 
-// AwaitsLoss says whether the Chroma still has the PVC that the restore gives up.
-func (r Restore) AwaitsLoss(pvc types.UID) bool {
+// AwaitsPVCDeletion says whether the Chroma still has the PVC that the restore gives up.
+func (r Restore) AwaitsPVCDeletion(pvc types.UID) bool {
 	return r.status.Phase == chroma.RestoreFilling && pvc != "" && r.request().LostPVC == string(pvc)
 }
 
-// awaitLoss ends a request whose PVC stays, because it would hold the backups of a server in use.
-func (r Restore) awaitLoss(v Volume) Restore {
+// awaitPVCDeletion ends a request whose PVC stays, because it would hold the backups of a server in use.
+func (r Restore) awaitPVCDeletion(v Volume) Restore {
 	if !r.request().Replace {
 		if v.Ready {
 			return r.enter(chroma.RestoreRefused, "The volume is not lost: its server is ready.")
@@ -74,7 +74,7 @@ func (r Restore) awaitLoss(v Volume) Restore {
 
 // NeedsServer says whether the server of a hibernated Chroma must run on a PVC.
 func (r Restore) NeedsServer(pvc types.UID) bool {
-	return r.Memory().isReplacing() && !r.AwaitsLoss(pvc)
+	return r.Memory().isReplacing() && !r.AwaitsPVCDeletion(pvc)
 }
 
 // ReplacesHibernated says whether a server would run only for the restore. For its clients, it still hibernates.
@@ -85,7 +85,7 @@ func (m Memory) isReplacing() bool {
 }
 
 // replacementIn a status whose phase has just changed. While data is lacking, the next request continues it.
-func replacementIn(s chroma.RestoreStatus) chroma.Replacement {
+func replacementIn(s chroma.RestoreStatus) chroma.ReplacementState {
 	switch {
 	case s.Replacement != chroma.ReplacementRestoring, s.Runs(), s.LacksData():
 		return s.Replacement
@@ -95,10 +95,15 @@ func replacementIn(s chroma.RestoreStatus) chroma.Replacement {
 	return ""
 }
 
-// followBackup takes the result of the backup that ends a replacement.
-func (r Restore) followBackup(result chroma.Replacement) Restore {
-	if r.status.AwaitsBackup() {
+// followBackup takes the result of the backup that ends a replacement. After a failure, any later backup counts.
+func (r Restore) followBackup(result chroma.ReplacementState) Restore {
+	if r.status.AwaitsBackup() || r.isUnsaved() && result == chroma.ReplacementBackedUp {
 		r.status.Replacement = result
 	}
 	return r
+}
+
+// isUnsaved says whether latest still means the data that a user has abandoned.
+func (r Restore) isUnsaved() bool {
+	return r.status.Replacement != "" && r.status.Replacement != chroma.ReplacementBackedUp
 }

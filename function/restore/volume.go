@@ -51,7 +51,7 @@ const keptVolume = "If the volume lacks records, restore the backup as a new Chr
 
 // Fill returns what the next Pod must restore before its server starts, or nil.
 func (r Restore) Fill(v Volume) *Fill {
-	if r.status.Phase != chroma.RestoreFilling || r.keepsVolume(v) || r.AwaitsLoss(v.UID) {
+	if r.status.Phase != chroma.RestoreFilling || r.keepsVolume(v) || r.AwaitsPVCDeletion(v.UID) {
 		return nil
 	}
 	request := r.request()
@@ -87,8 +87,8 @@ func (r Restore) fill(v Volume) Restore {
 	switch {
 	case r.status.Phase != chroma.RestoreFilling:
 		return r
-	case r.AwaitsLoss(v.UID):
-		return r.awaitLoss(v)
+	case r.AwaitsPVCDeletion(v.UID):
+		return r.awaitPVCDeletion(v)
 	case r.keepsVolume(v) && v.Ready:
 		return r.release(chroma.RestoreKeptData, keptVolume)
 	}

@@ -10,8 +10,8 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
-// A Chroma with backups never serves a volume that has lost its data, because the next backup of that volume would
-// become the latest one. The agent notices the loss, and package restore decides what follows.
+// The agent keeps a Chroma with backups from serving a volume that has lost its data, because the next backup of that
+// volume would become the latest one. Package restore decides what follows.
 
 // isStoppedByLoss says whether the server must not run, because its volume was emptied. The Pod can be nil.
 func (p *serverPod) isStoppedByLoss() bool {

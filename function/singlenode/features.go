@@ -89,7 +89,7 @@ func (a assessment) serverForContinuous(d decision) continuous.Server {
 	}
 	server := continuous.Server{Server: a.serverForBackups(d), State: d.pod.server, Since: a.Now, Rules: a.rules}
 	// The steps go on until the server of the old volume has stopped. On the new one, they follow the first backup.
-	savesLastWrites := a.pod != nil && a.restore.AwaitsLoss(a.volume.UID) && !d.restore.Status.LacksData()
+	savesLastWrites := a.pod != nil && a.restore.AwaitsPVCDeletion(a.volume.UID) && !d.restore.Status.LacksData()
 	server.Restoring = server.Restoring && !savesLastWrites || d.restore.Status.AwaitsBackup()
 	server.HasPod, server.LastPod = a.pod != nil, a.memory.pod.uid
 	if previous := a.memory.server(); previous.Reason == server.State.Reason {

@@ -131,6 +131,8 @@ func (a assessment) keep() podPlan {
 		plan.questions = askForStorageClass(class)
 	}
 	switch missing := a.answers[askStorageClass].Absent(); {
+	case a.restore.Loss().Declared: // A new Chroma would forget which backup the user has chosen.
+		plan.server = plan.server.With(finding.Facts{"replacing-pvc": a.pvc.GetName()})
 	case class != "" && missing && a.Now.Sub(a.pod.CreationTimestamp.Time) > bindingTime:
 		plan.server.Reason = finding.Unschedulable
 		plan.server = plan.server.With(finding.Facts{"missing-class": class})

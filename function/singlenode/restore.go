@@ -45,7 +45,9 @@ func (w world) withRestore() world {
 		seen.Failure = progress.Detail
 		seen.Ready = w.pod.isReady() && w.pod.GetDeletionTimestamp() == nil && !seen.Emptied
 	}
-	subject := restore.Subject{Volume: seen, Backup: w.backups.Replacement(w.State)}
+	subject := restore.Subject{
+		Volume: seen, Backup: w.backups.Replacement(w.State, w.memory.restore.Status, w.memory.backups.Complete),
+	}
 	switch hasSource := w.restore.Source != nil; {
 	case hasSource && w.memory.conditions[finding.DataRestored].Status == metav1.ConditionFalse:
 		subject.Origin = restore.Created // An older definition keeps only the condition.

@@ -108,6 +108,8 @@ func SingleNode() []Entry {
 		problem(Completed, on(ServerReady), "The server in Pod <pod> exited with code 0, although it should keep running.", lastLog, goBack).
 			because("Chroma also exits with code 0 after an error in its configuration."),
 		problem(Unschedulable, on(ServerReady), "No node can run Pod <pod>.",
+			do("PVC <replacing-pvc> has no volume yet. Provide one, or return to the old volume as the restore has advised. To see why",
+				"kubectl describe pvc <replacing-pvc> -n <namespace>"),
 			do("StorageClass <missing-class> does not exist. Create it, or delete the Chroma and its empty PVC, and create the Chroma again",
 				"kubectl delete -n <namespace> chroma/<name> pvc/<pvc>"),
 			do("PVC <unbound-pvc> has no volume and no data yet. If its size or StorageClass is wrong, delete the Chroma and the PVC, and create the Chroma again",
@@ -115,7 +117,7 @@ func SingleNode() []Entry {
 			do("Correct the cause. To see the events of the Pod", "kubectl describe pod <pod> -n <namespace>"),
 			advise("If no Node is in the zone of PVC <replaceable-pvc>, add one there. A cloud disk keeps its data meanwhile."),
 			replaceDisk),
-		problem(VolumeNotMounted, on(ServerReady), "Pod <pod> has a node, which has not reported its volumes as mounted.",
+		problem(VolumeNotMounted, on(ServerReady), "The volumes of Pod <pod> are not mounted yet.",
 			replaceDisk,
 			do("Kubernetes keeps trying. To see the cause", "kubectl events -n <namespace> --for=pod/<pod>")).
 			because("The function reports this after 90 seconds. Only the events of the Pod tell a lost disk from other " +

@@ -51,7 +51,7 @@ func (p printer) restore(s v1.Status) {
 }
 
 func (p printer) replacement(s v1.Status) string {
-	switch state := chroma.Replacement(s.Restore.Replacement); {
+	switch state := chroma.ReplacementState(s.Restore.Replacement); {
 	case state == chroma.ReplacementRestoring:
 		return "the backup replaces the data on the volume"
 	case state == chroma.ReplacementBackingUp:

@@ -275,6 +275,7 @@ func (o *oracle) noteComposedPod(pod *unstructured.Unstructured) {
 			versionIn: places{status: true, pvc: true}, // Rule 3 demands this of every Pod.
 		},
 		staleCache: seen.isStale(kindPod) || seen.isStale(kindPVC),
+		// Before the first backup, restoreOnCreate must start empty.
 		needsBackup: seen.chroma.Spec.Storage.Source != nil && seen.chroma.Status.Image == "" ||
 			seen.chroma.Status.Restore.LacksData() && (seen.chroma.Status.Restore.ID != chroma.RestoreOnCreate || o.backup != nil),
 	}

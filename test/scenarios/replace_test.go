@@ -52,7 +52,7 @@ func (r *run) wantRestore(want string) {
 	if diff := cmp.Diff(strings.Fields(want), strings.Fields(got)); diff != "" {
 		r.t.Fatalf("-want, +got:\n%s", diff)
 	}
-	if last.Phase == chroma.RestoreSucceeded && !r.isRestored() {
+	if last.Phase == chroma.RestoreSucceeded && !r.Volume(r.pvc("demo").UID).Restored {
 		r.t.Error("the volume lacks the backup")
 	}
 }
@@ -124,6 +124,29 @@ func TestReplaceStopsNothingWhilePVCStays(t *testing.T) {
 	r.wantRestore("Cancelled PodReady Intact")
 	if r.pod("demo").UID != pod {
 		t.Error("the server has restarted")
+	}
+}
+
+func TestReplacementWithoutItsBackup(t *testing.T) {
+	skip.Variant(t)
+	r := newRunWithSavedData(t, true)
+	setJobStuck := func(is bool) {
+		r.SetStuck(store.Kind("batch/v1", "Job"), namespace, chroma.ReplacementBackupName("demo"), is)
+	}
+	setJobStuck(true)
+	r.did(r.giveUpVolume())
+	r.wantRestore("Succeeded BackingUp PodReady Intact")
+	r.wantContinuous("0 Unknown ContinuousPaused")
+	r.Advance(15 * time.Minute)
+	r.wantRestore("Succeeded NotBackedUp PodReady Intact")
+	r.wantContinuous("1 True ContinuousCurrent", "--replacement="+r.lastRestore().ID)
+
+	chosen := r.lastRestore().Request
+	setJobStuck(false)
+	r.emptyVolume()
+	r.wantRestore("Succeeded BackedUp PodReady Intact")
+	if diff := cmp.Diff(chosen, r.lastRestore().Request); diff != "" {
+		t.Errorf("the restore of the emptied volume: -want, +got:\n%s", diff)
 	}
 }
 

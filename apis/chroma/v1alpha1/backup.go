@@ -39,7 +39,7 @@ type Backup struct {
 	Resources *Resources `json:"resources,omitempty"`
 	// RestoreOnCreate lets a new object without data restore the latest backup with its namespace and name. It starts empty only if the
 	// repository has none, and waits while that is unknown. It changes no existing data. spec.storage.source comes first,
-	// unless that backup descends from it.
+	// unless that backup descends from it. A single node also restores that backup if its volume is emptied.
 	// +optional
 	RestoreOnCreate bool `json:"restoreOnCreate,omitempty"`
 	// Continuous also saves new writes every few seconds. It is only for a single-node Chroma, which restarts once.

@@ -140,19 +140,19 @@ type RestoreStatus struct {
 	// Replacement is set if the restore replaces the data of a single node. It is Restoring, then BackingUp, and in the
 	// end BackedUp or NotBackedUp.
 	// +optional
-	Replacement Replacement `json:"replacement,omitempty"`
+	Replacement ReplacementState `json:"replacement,omitempty"`
 }
 
-// A Replacement says how far the restored data is from being the latest backup.
-type Replacement string
+// A ReplacementState says how far the restored data is from being the latest backup.
+type ReplacementState string
 
 // The states.
 const (
-	ReplacementRestoring Replacement = "Restoring"
-	ReplacementBackingUp Replacement = "BackingUp"
-	ReplacementBackedUp  Replacement = "BackedUp"
+	ReplacementRestoring ReplacementState = "Restoring"
+	ReplacementBackingUp ReplacementState = "BackingUp"
+	ReplacementBackedUp  ReplacementState = "BackedUp"
 	// ReplacementNotBackedUp leaves the abandoned data as the latest backup, until another backup succeeds.
-	ReplacementNotBackedUp Replacement = "NotBackedUp"
+	ReplacementNotBackedUp ReplacementState = "NotBackedUp"
 )
 
 // IDs of the restores that have no request.

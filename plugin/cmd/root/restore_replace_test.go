@@ -323,7 +323,7 @@ func TestReplaceContinuesAfterEachStep(t *testing.T) {
 	r := newReplacing(t, "backup")
 	r.stopAt(replaceDemo, chroma.AnnotationRestore+`"`) // The new backup is now latest.
 	r.stopAt(replaceDemo, "/persistentvolumeclaims/")
-	for _, state := range []chroma.Replacement{chroma.ReplacementRestoring, chroma.ReplacementBackingUp} {
+	for _, state := range []chroma.ReplacementState{chroma.ReplacementRestoring, chroma.ReplacementBackingUp} {
 		r.EachSecond = func() {
 			if r.provision(); live.RestoreOf(r.demo()).Replacement == state {
 				r.Server.Interrupt()
