@@ -75,7 +75,7 @@ func (r Restore) Decide(in feature.Input, target Target) (feature.Result, Memory
 	if before := r.Remembered.Status; before != nil && before.AwaitsBackup() != next.Status.AwaitsBackup() {
 		result.TTL = ttlStep
 	}
-	result.TTL = feature.Sooner(result.TTL, r.ttlOfLoss(types.UID(target.Storage)))
+	result.TTL = feature.Sooner(result.TTL, r.ttlOfPVCDeletion(types.UID(target.Storage)))
 	if needsPod(next.Status) {
 		result.TTL = feature.Sooner(feature.TTLWaiting, r.backoff())
 		if before := r.Remembered.Status; before != nil && (before.Pod != r.status.Pod || before.ID != r.status.ID) {
@@ -85,10 +85,10 @@ func (r Restore) Decide(in feature.Input, target Target) (feature.Result, Memory
 	return result, next
 }
 
-// ttlOfLoss looks for the deletion of a PVC, which causes no event. The plugin deletes it right after its request.
-func (r Restore) ttlOfLoss(pvc types.UID) time.Duration {
+// ttlOfPVCDeletion is short, because that deletion causes no event, and follows right after the request.
+func (r Restore) ttlOfPVCDeletion(pvc types.UID) time.Duration {
 	switch {
-	case !r.AwaitsLoss(pvc):
+	case !r.AwaitsPVCDeletion(pvc):
 		return 0
 	case r.Now.Sub(r.status.Time.Time) < feature.TTLWaiting:
 		return ttlStep

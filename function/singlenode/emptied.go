@@ -20,7 +20,8 @@ func (p *serverPod) isStoppedByLoss() bool {
 
 // needsData says whether an empty volume would be a loss.
 func (a assessment) needsData() bool {
-	return a.versions.Record.WithoutAttempt().HasData() && !a.filling.allowsEmpty
+	isMarked := a.pvc != nil && a.pvc.GetAnnotations()[chroma.AnnotationNeedsData] == chroma.AnnotationTrue
+	return (isMarked || a.versions.Record.WithoutAttempt().HasData()) && !a.filling.allowsEmpty
 }
 
 // restoreNeedsAgent says whether a server without the agent would start without its data.

@@ -69,8 +69,8 @@ const (
 	NotBegun Stage = iota
 	// Chosen means that the backup and the time are fixed, and that the old PVC has yet to be given up.
 	Chosen
-	// Released means that the function does the rest.
-	Released
+	// PVCDeleted means that the function does the rest.
+	PVCDeleted
 	// Ended means that only the result was not printed.
 	Ended
 )
@@ -98,12 +98,21 @@ func (i Intent) stageOfAnswered(v *live.View, last *chroma.RestoreStatus) Stage 
 		return Chosen
 	case last.Replacement == "", !hasOld && known != "" && !hasPVC: // It was refused, or the new PVC is lost too.
 		return NotBegun
+	case !hasOld && (last.Runs() || last.AwaitsBackup()) && isStuckOnVolume(v): // The new volume has failed too.
+		return Chosen
 	case last.Runs(), last.AwaitsBackup():
-		return Released
+		return PVCDeleted
 	case last.Phase == chroma.RestoreSucceeded && isUnchangedSince(v, last.Time):
 		return Ended
 	}
 	return NotBegun
+}
+
+// isStuckOnVolume says whether status advises a replacement, because the Pod does not get its volume.
+func isStuckOnVolume(v *live.View) bool {
+	reason := finding.Reason(live.ConditionOf(v.Reported(), string(finding.ServerReady)).Reason)
+	return reason == finding.VolumeNotMounted ||
+		reason == finding.Unschedulable && live.Text(v.PVC, "spec", "volumeName") != ""
 }
 
 // isUnchangedSince is false if the user can have a new reason for the same command.

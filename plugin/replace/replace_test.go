@@ -6,13 +6,16 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
 
@@ -73,13 +76,30 @@ func TestStageAndLastWrites(t *testing.T) {
 		"DamagedSince": {func(s *scene) { steps(s); s.has(finding.DataIntact, finding.DatabaseDamaged) }, result{NotBegun, Damaged}},
 		"OtherRestore": {func(s *scene) { fills(s); s.Status.Restore.ID = chroma.RestoreEmptied }, result{NotBegun, HeldByRestore}},
 		"Accepted":     {func(s *scene) { fills(s); s.Status.PVCUID = "old" }, result{Chosen, HeldByRestore}},
-		"BetweenPVCs":  {func(s *scene) { fills(s); s.Status.PVCUID, s.hasPVC, s.serves = "", false, false }, result{Released, NoServer}},
-		"NewPVCLost":   {func(s *scene) { fills(s); s.hasPVC, s.serves = false, false }, result{NotBegun, NoServer}},
+		"BetweenPVCs":  {func(s *scene) { fills(s); s.Status.PVCUID, s.hasPVC, s.serves = "", false, false }, result{PVCDeleted, NoServer}},
+		"NewVolumeFails": {func(s *scene) {
+			fills(s)
+			s.serves = false
+			s.has(finding.ServerReady, finding.VolumeNotMounted)
+		}, result{Chosen, NoServer}},
+		"NewPVCLost": {func(s *scene) { fills(s); s.hasPVC, s.serves = false, false }, result{NotBegun, NoServer}},
 	} {
 		v := viewAfter(tc.edit)
 		got := result{Intent{Command: "same", ID: "1", LostPVC: "old"}.Stage("same", v), LastWritesOf(v)}
 		if diff := cmp.Diff(tc.want, got); diff != "" {
 			t.Errorf("%s: -want, +got:\n%s", name, diff)
+		}
+	}
+}
+
+func TestPodWithoutLastStepIsBackedUp(t *testing.T) {
+	for variable, want := range map[string]LastWrites{report.VariablePodUID: SavedByStep, "OTHER": SavedByBackup} {
+		v := viewAfter(func(s *scene) { s.has(finding.ContinuousBackupReady, finding.ContinuousCurrent) })
+		v.Pod.Object["spec"] = *reconcile.Convert[map[string]any](corev1.PodSpec{Containers: []corev1.Container{{
+			Name: "watch", Args: arguments.Write(&arguments.Watch{Folder: "/data", Continuous: true}), Env: []corev1.EnvVar{{Name: variable}},
+		}}})
+		if diff := cmp.Diff(want, LastWritesOf(v)); diff != "" {
+			t.Errorf("with %s: -want, +got:\n%s", variable, diff)
 		}
 	}
 }

@@ -53,6 +53,11 @@ func (v Volume) IsRetained() bool {
 	return v.PV == nil || live.Text(v.PV, "spec", policyField) == string(corev1.PersistentVolumeReclaimRetain)
 }
 
+// IsStatic says whether a user has created the volume, and no provisioner.
+func (v Volume) IsStatic() bool {
+	return v.PV != nil && v.PV.GetAnnotations()["pv.kubernetes.io/provisioned-by"] == ""
+}
+
 func retainPatch() map[string]any {
 	return map[string]any{"spec": map[string]any{policyField: string(corev1.PersistentVolumeReclaimRetain)}}
 }
@@ -131,7 +136,7 @@ func (v Volume) Advice(of *unstructured.Unstructured) string {
 	}
 	// Deleting a retained PersistentVolume leaves its disk. Only a provisioner deletes both.
 	free := "To delete it and its disk later:\n  " + v.policyCommand(corev1.PersistentVolumeReclaimDelete)
-	if v.PV.GetAnnotations()["pv.kubernetes.io/provisioned-by"] == "" {
+	if v.IsStatic() {
 		free = "It has no provisioner. To delete it later, erase its disk yourself, and run:\n" +
 			"  kubectl delete pv " + v.PV.GetName()
 	}

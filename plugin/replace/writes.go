@@ -4,16 +4,22 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/job/backups"
 	"github.com/function-chroma/function-chroma/plugin/live"
+	"github.com/function-chroma/function-chroma/plugin/terminal"
 )
 
 // LastWrites says what becomes of the writes that no backup has yet.
@@ -42,7 +48,7 @@ func LastWritesOf(v *live.View) LastWrites {
 		return NoServer
 	case isDamaged(v):
 		return Damaged
-	case steps.Reason == string(finding.ContinuousCurrent):
+	case steps.Reason == string(finding.ContinuousCurrent) && !lacksLastStep(v):
 		return SavedByStep
 	case v.Restore().Runs(), v.Restore().LacksData():
 		return HeldByRestore
@@ -56,6 +62,10 @@ func Serves(v *live.View) bool {
 		return live.ConditionOf(v.Reported(), string(finding.ServerReady)).Status == string(metav1.ConditionTrue)
 	}
 	return live.IsServing(v.Pod)
+}
+
+func lacksLastStep(v *live.View) bool {
+	return v.Pod != nil && objects.LacksLastStep(reconcile.Convert[corev1.Pod](v.Pod.Object))
 }
 
 // isDamaged ignores the indexes, which no backup needs.
@@ -119,4 +129,13 @@ func NotLatest(v *live.View, cause error) error {
 	}
 	return exit.Errorf(exit.Unhealthy, "the data is back, but latest can still mean the abandoned data: %w\n"+
 		"To back it up:\n  %s", cause, commands)
+}
+
+// CheckLatest returns an error if the agent has found that latest does not choose a new backup, which can be nil.
+func CheckLatest(saved *chroma.BackupStatus) error {
+	if saved == nil || !strings.Contains(saved.Message, report.MessageLatestAsks) {
+		return nil
+	}
+	return exit.Errorf(exit.Unhealthy, "the data is back, and is in the backup %.8s. %s",
+		saved.Snapshot, terminal.Escape(saved.Message))
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/restic"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/catalog"
+	"github.com/function-chroma/function-chroma/internal/report"
 )
 
 // settings that backup and export share.
@@ -155,8 +156,7 @@ func (s saver) conclude(ctx context.Context, status *v1alpha1.BackupStatus) erro
 	}
 	switch err := all.CheckLatestFinds(saved); {
 	case errors.Is(err, catalog.ErrNoChoice): // Another backup would change nothing.
-		status.Message = sentences(status.Message,
-			fmt.Sprintf("A restore of latest would stop and ask for an ID (%v).", err))
+		status.Message = sentences(status.Message, fmt.Sprintf("%s (%v).", report.MessageLatestAsks, err))
 	case err != nil:
 		return err
 	case !s.skipReadBack:

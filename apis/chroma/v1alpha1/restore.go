@@ -13,6 +13,7 @@ const (
 	AnnotationRestoreStatus = Group + "/restore-status"
 	// AnnotationNeedsData "true" keeps the server of a Pod from starting on an empty volume. Unlike AnnotationHasData,
 	// it changes on a running Pod, because the init containers run again after a reboot of the Node.
+	// On a PVC without a version record, it says that the volume has had data.
 	AnnotationNeedsData = Group + "/needs-data"
 )
 

@@ -85,7 +85,7 @@ func (f *follower) look(ctx context.Context, v *live.View) (state string, done b
 	}
 	condition := live.ConditionOf(v.Reported(), string(finding.DataRestored))
 	failures := last.Failures
-	if isFilling(v) && !awaitsLoss(v) {
+	if isFilling(v) && !awaitsPVCDeletion(v) {
 		failures = max(failures, fillingOf(v).RestartCount)
 	}
 	f.earlier = min(f.earlier, failures)
@@ -141,8 +141,8 @@ func isFilling(v *live.View) bool {
 	return v.Restore().Runs() && v.Restore().Phase == chroma.RestoreFilling
 }
 
-// awaitsLoss says whether the Chroma still has the PVC that its restore gives up.
-func awaitsLoss(v *live.View) bool {
+// awaitsPVCDeletion says whether the Chroma still has the PVC that its restore gives up.
+func awaitsPVCDeletion(v *live.View) bool {
 	return v.PVC != nil && string(v.PVC.GetUID()) == currentRequest(v).LostPVC
 }
 

@@ -55,6 +55,9 @@ func (r *replacement) explanation(warnings []string) string {
 		lines = append(lines, "A server runs for the restore, without clients. The Chroma then hibernates again.")
 	}
 	lines = append(lines, r.old.Fate()...)
+	if r.old.IsStatic() {
+		lines = append(lines, "Warning: it has no provisioner. Without a free PersistentVolume, no server starts again.")
+	}
 	return strings.Join(slices.DeleteFunc(lines, func(line string) bool { return line == "" }), "\n")
 }
 

@@ -93,7 +93,7 @@ func (r *replacement) decide(ctx context.Context) (change.Action, error) {
 	action := change.Action{UID: v.Object.GetUID(), Write: r.run}
 	if r.replace {
 		switch stage := intent.Stage(r.command, v); stage {
-		case replace.Released, replace.Ended:
+		case replace.PVCDeleted, replace.Ended:
 			return r.resume(intent, stage), nil
 		case replace.Chosen:
 			r.request.Snapshot, r.request.At = intent.Snapshot, intent.At
@@ -157,7 +157,7 @@ func (r *replacement) run(ctx context.Context) error {
 		return err
 	}
 	r.isSent = true
-	if err := r.release(ctx); err != nil || r.Dry() {
+	if err := r.deletePVC(ctx); err != nil || r.Dry() {
 		return stillRuns(r.view, err)
 	}
 	return r.finish(ctx)
@@ -181,8 +181,8 @@ func (r *replacement) prepare(ctx context.Context) error {
 	return r.checkStillListed(ctx, r.view, r.request, false)
 }
 
-// release deletes the old PVC, if the function waits for that. The volume can have changed since the question.
-func (r *replacement) release(ctx context.Context) error {
+// deletePVC deletes the old PVC, if the function waits for that. The volume can have changed since the question.
+func (r *replacement) deletePVC(ctx context.Context) error {
 	switch {
 	case !r.old.HasPVC():
 		return nil
@@ -197,7 +197,7 @@ func (r *replacement) release(ctx context.Context) error {
 		return err
 	}
 	// A request that was refused or cancelled fills no new volume.
-	if !isFilling(now) || !awaitsLoss(now) || currentRequest(now).ID != r.request.ID {
+	if !isFilling(now) || !awaitsPVCDeletion(now) || currentRequest(now).ID != r.request.ID {
 		return now.PVCError
 	}
 	if err := r.findVolume(ctx, now); err != nil {
@@ -223,7 +223,7 @@ func (r *replacement) repeats(ctx context.Context) (bool, error) {
 	switch {
 	case current.LostPVC == "":
 		return false, nil
-	case awaitsLoss(r.view):
+	case awaitsPVCDeletion(r.view):
 		return false, r.notLost()
 	}
 	_, err := r.check(ctx)

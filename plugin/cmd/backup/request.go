@@ -166,7 +166,7 @@ func knowsNoReplacement(v *live.View, request chroma.RestoreRequest) bool {
 func tooOldToReplace(v *live.View) error {
 	text := fmt.Sprintf("the function or the definition of %s is too old for --replace, so nothing was deleted. %s",
 		change.Name(v.Object), upgradeFunction)
-	if currentRequest(v).Replace && awaitsLoss(v) {
+	if currentRequest(v).Replace && awaitsPVCDeletion(v) {
 		text += "\nBefore you run the command again, end this request: " + cancelCommand(v)
 	}
 	return exit.Errorf(exit.Refused, "%s", text)

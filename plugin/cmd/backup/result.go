@@ -73,6 +73,8 @@ func (r *replacement) printLatest() error {
 		text = "The restored data is not backed up, because the Chroma has no spec.backup. So latest is unchanged."
 	case v.Restore().Replacement != chroma.ReplacementBackedUp && !isSavedSince:
 		return replace.NotLatest(v, errors.New("its backup has failed"))
+	case replace.CheckLatest(saved) != nil:
+		return replace.CheckLatest(saved)
 	}
 	_, err := fmt.Fprintln(r.Streams.Out, text)
 	return err
@@ -92,9 +94,9 @@ func (r *replacement) printAbandoned(ctx context.Context) {
 		fmt.Fprintf(r.Streams.ErrOut, "note: cannot name the backup with the abandoned writes: %v\n"+
 			"To look for it: kubectl chroma backup list %s\n", err, change.Arguments(v.Object))
 	case last == nil, last.Snapshot == r.request.Snapshot && r.request.At == nil:
-		fmt.Fprintln(r.Streams.Out, "No backup has later writes of the old volume.")
+		fmt.Fprintln(r.Streams.Out, "No backup has later writes. If there were any, only the old volume has them.")
 	default:
-		fmt.Fprintf(r.Streams.Out, "The backup %.8s has the abandoned writes until %s.\n",
+		fmt.Fprintf(r.Streams.Out, "The backup %.8s has the abandoned writes until %s. Only the old volume can have more.\n",
 			last.Snapshot, live.Timestamp(last.Time.Time))
 	}
 }

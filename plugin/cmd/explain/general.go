@@ -41,7 +41,7 @@ func capitals(of string) string {
 		"NAME": "name target invalid-name unkept-log kept-server emptied started-empty without-backups retry server " +
 			"vald-with-backups switching-vald with-repository backed-up protected unprotected damaged-copy",
 		"NAMESPACE": "namespace events", "KIND": "type vald-kind", "KIND/NAME": "type/name xr paused rule",
-		"POD": "pod restore-pod", "PVC": "pvc free-pvc owned-pvc unbound-pvc", "CONTAINER": "crashed-container working-agent", "NODE": "node",
+		"POD": "pod restore-pod", "PVC": "pvc free-pvc owned-pvc unbound-pvc replacing-pvc", "CONTAINER": "crashed-container working-agent", "NODE": "node",
 		"SECRET": "secret repository-secret", "KEY": "key", "USER_KEY": "user", "PASSWORD_KEY": "password", "ACCOUNT": "backup-account service-account",
 		"IMAGE": "image running", "VERSION": "version current release", "CLAIMS": "claims", "SIZE": "size", "ROLE": "role", "LABELS": "backup-pods",
 		"ID": "larger larger-records larger-files larger-steps unconfirmed", "NEW_NAME": "restored",

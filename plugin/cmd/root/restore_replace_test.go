@@ -24,6 +24,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/plugin/live"
 	"github.com/function-chroma/function-chroma/plugin/replace"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
@@ -388,4 +389,29 @@ func TestReturnToUpgradedVolume(t *testing.T) {
 	r.do(line, exit.Refused, "1.5.90", "To continue")
 	r.edit("{image: docker.io/chromadb/chroma:1.5.90}")
 	r.do(line, exit.Fine, "The returned data is now latest.")
+}
+
+func TestReturnToEmptiedVolumeSavesNothing(t *testing.T) {
+	r := newReplacing(t, "backup")
+	r.EmptyVolume(r.pvcs[0].GetUID())
+	r.Advance(2 * time.Minute)
+	r.do(replaceDemo, exit.Fine)
+	r.jobs = nil
+	r.do("volume accept demo --yes --volume "+r.volume(0), exit.Unhealthy, "without its data", "--volume "+r.volume(1))
+	if diff := cmp.Diff([]string{"backup"}, r.jobs); diff != "" {
+		t.Errorf("only the newer volume needs a backup: -want, +got:\n%s", diff)
+	}
+	r.Advance(2 * time.Minute)
+	r.run("status demo", exit.Unhealthy, "", "DataMissing")
+}
+
+func TestReplaceClaimsNoDoubtfulLatest(t *testing.T) {
+	r := newReplacing(t, "backup")
+	r.fault = func(_ http.ResponseWriter, request *http.Request) bool {
+		if strings.HasSuffix(request.URL.Path, "/chromas/demo") && live.RestoreOf(r.demo()) != nil {
+			set("Chroma", "demo", "{status: {backup: {snapshot: cccc, message: "+report.MessageLatestAsks+"}}}")(r.Server)
+		}
+		return false
+	}
+	r.do(replaceDemo, exit.Unhealthy, "Restored the files.", "ask for an ID")
 }

@@ -62,6 +62,9 @@ func (o *acceptOptions) decide(ctx context.Context, v *live.View) (change.Action
 	switch {
 	case v.Distributed():
 		return refuse("%s is distributed: its data is in Postgres and a bucket, not in a PVC", name)
+	case lost == "" && o.retained != "":
+		return refuse("%s waits for its new PVC, and can return only when that exists. To see why: kubectl chroma status %s",
+			name, change.Arguments(v.Object))
 	case lost == "":
 		return refuse("%s has not used a PVC yet, so there is nothing to accept", name)
 	case v.PVCError != nil:

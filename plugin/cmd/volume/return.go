@@ -207,6 +207,7 @@ func (c *comeback) newPVC() *unstructured.Unstructured {
 	spec.VolumeAttributesClassName = pv.VolumeAttributesClassName
 	pvc := applycorev1.PersistentVolumeClaim(chroma.PVCName(v.Name()), v.Namespace()).WithSpec(spec).
 		WithLabels(metadata.LabelSet()).WithAnnotations(metadata.Annotations).
+		WithAnnotations(map[string]string{chroma.AnnotationNeedsData: chroma.AnnotationTrue}).
 		WithLabels(map[string]string{chroma.LabelChroma: v.Name(), chroma.LabelManagedBy: chroma.ManagedByOperator})
 	return reconcile.Convert[unstructured.Unstructured](pvc)
 }
@@ -230,7 +231,7 @@ func (c *comeback) start(ctx context.Context) error {
 		if v.Chroma.Status.PVCUID != uid {
 			return false, nil
 		}
-		return serverOf(v).Reason == string(finding.PodReady), refusalOfImage(v)
+		return serverOf(v).Reason == string(finding.PodReady), cmp.Or(errIfEmptied(v), refusalOfImage(v))
 	})
 	if err != nil {
 		return err
@@ -244,11 +245,15 @@ func (c *comeback) backUp(ctx context.Context) error {
 		return nil
 	}
 	object, err := backups.JobOf(ctx, &c.Options, c.view, backups.WithoutRetention, c.declareReturn)
-	if err == nil {
-		_, err = backups.Run(ctx, &c.Options, c.view, object, c.Timeout)
-	}
 	if err != nil {
 		return replace.NotLatest(c.view, err)
+	}
+	saved, err := backups.Run(ctx, &c.Options, c.view, object, c.Timeout)
+	if err != nil {
+		return replace.NotLatest(c.view, err)
+	}
+	if err := replace.CheckLatest(saved); err != nil {
+		return err
 	}
 	_, err = fmt.Fprintln(c.Streams.Out, "The returned data is now latest.")
 	return err
@@ -281,6 +286,18 @@ func (c *comeback) await(ctx context.Context, what string, isDone func(*live.Vie
 		done, err := isDone(now)
 		return cmp.Or(status.Stalled(now), state), done, err
 	})
+}
+
+// errIfEmptied is an error if the returned volume has lost its data. With restoreOnCreate, it can be filled already.
+func errIfEmptied(v *live.View) error {
+	last := ptr.Deref(v.Restore(), chroma.RestoreStatus{})
+	isRefilled := last.ID == chroma.RestoreEmptied && v.PVC != nil && last.Time.After(v.PVC.GetCreationTimestamp().Time)
+	startedEmpty := v.Chroma.Status.Volume != nil && v.Chroma.Status.Volume.HadNoData()
+	if last.EmptiedPVC != v.Chroma.Status.PVCUID && !isRefilled && !startedEmpty {
+		return nil
+	}
+	return exit.Errorf(exit.Unhealthy, "the volume has come back without its data, so latest is unchanged. "+
+		"Return to the newer volume, or see: kubectl chroma status %s", change.Arguments(v.Object))
 }
 
 // refusalOfImage is an error if no server starts until the user acts. Only the agent sees the version of a volume.
