@@ -891,7 +891,7 @@ spec:
                     description: |-
                       RestoreOnCreate lets a new object without data restore the latest backup with its namespace and name. It starts empty only if the
                       repository has none, and waits while that is unknown. It changes no existing data. spec.storage.source comes first,
-                      unless that backup descends from it.
+                      unless that backup descends from it. A single node also restores that backup if its volume is emptied.
                     type: boolean
                   schedule:
                     description: Schedule in the format of cron, like "0 3 * * *"
