@@ -45,7 +45,7 @@ func newDiskDrill(t *testing.T, port string, spec map[string]any) diskDrill {
 }
 
 func (d diskDrill) playAll() {
-	for _, event := range []func(){d.emptyDisk, d.undoImport, d.detachDisk, d.damageDatabase} {
+	for _, event := range []func(){d.damageDatabase, d.emptyDisk, d.undoImport, d.detachDisk} {
 		identity := func() string {
 			return d.kubectl("get", "chroma/demo", "service/demo-rw", "-o", "jsonpath={.items[*].metadata.uid}")
 		}
@@ -61,9 +61,14 @@ func (d diskDrill) playAll() {
 	}
 }
 
+// folder of the present volume. The released ones still name its PVC.
+func (d diskDrill) folder() string {
+	return filepath.Join(d.node.Folder(), "volumes", d.pvc("demo").Spec.VolumeName)
+}
+
 // emptyDisk needs no command.
 func (d diskDrill) emptyDisk() {
-	files, err := filepath.Glob(filepath.Join(d.folderOf("demo"), "*"))
+	files, err := filepath.Glob(filepath.Join(d.folder(), "*"))
 	d.must(err)
 	for _, file := range files {
 		d.must(os.RemoveAll(file))
@@ -105,7 +110,7 @@ func (d diskDrill) restoresAbandonedWrites(output string, want dataset.Data) {
 }
 
 func (d diskDrill) detachDisk() {
-	folder := d.folderOf("demo")
+	folder := d.folder()
 	d.must(os.Rename(folder, folder+"-away"))
 	d.killServer()
 	d.waitReason("ServerReady", "VolumeNotMounted")
@@ -117,7 +122,7 @@ func (d diskDrill) detachDisk() {
 
 // damageDatabase zeroes a page after an orderly stop.
 func (d diskDrill) damageDatabase() {
-	database := filepath.Join(d.folderOf("demo"), "chroma.sqlite3")
+	database := filepath.Join(d.folder(), "chroma.sqlite3")
 	d.stopsServer("for the damage", func() { d.shown(fine, "hibernate", "demo", "--yes") })
 	answer := d.inside("", "sqlite3", database, `SELECT pgoffset, pgsize FROM dbstat WHERE name = 'embedding_metadata' AND pagetype = 'leaf' LIMIT 1`)
 	var offset, size int64
