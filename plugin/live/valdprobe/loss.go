@@ -71,6 +71,10 @@ func (p Past) lostIndex(agents []Agent) finding.Finding {
 	}
 	facts["lost-at"] = slices.MaxFunc(starts, time.Time.Compare).UTC().Format(time.RFC3339)
 	switch last, restored := p.Status.Backup, p.Status.Restore; {
+	// A user has preferred another backup to the last one.
+	case last != nil && restored != nil && restored.Phase == chroma.RestoreSucceeded &&
+		restored.Snapshot != last.Snapshot && restored.Time.After(last.Time.Time):
+		facts["vald-with-backups"] = p.Name
 	case last != nil && last.Time.Time.Before(slices.MinFunc(starts, time.Time.Compare)):
 		facts["larger"] = shortID(last.Snapshot)
 	case last != nil && last.Loss != nil:

@@ -116,6 +116,7 @@ func TestLostIndex(t *testing.T) {
 		"MoreNewThanLost":   {nothing, []fact{backup(4, 454)}, restore("1a")},
 		"AfterRestore":      {nothing, []fact{restored(4)}, restore("3c")},
 		"LaterBackup":       {damaged, []fact{backup(6, 0)}, "AgentLostIndex: kubectl chroma backup list vor/v -n n"},
+		"LastOneRejected":   {nothing, []fact{backup(3, 60), restored(4)}, "AgentLostIndex: kubectl chroma backup list vor/v -n n"},
 		"LaterBackupShrank": {damaged, []fact{backup(6, 0), loss("", 20)}, restore("2b")},
 		"OpenLoss":          {intact, []fact{restored(2), backup(6, 600), loss(agent, 20)}, restore("2b")},
 		"AnnotatedLoss":     {nothing, []fact{backup(6, 600), loss(agent, 20), handled(5)}, ""},
