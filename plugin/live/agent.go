@@ -22,7 +22,7 @@ const agentPatience = 5 * time.Second
 
 // ReadVolume asks the agent about the volume. Without an answer, Volume stays nil.
 func (v *View) ReadVolume(ctx context.Context, client *cluster.Client) {
-	if !HasAgent(v.Pod) {
+	if !HasAgent(v.Pod) || isInitializing(v.Pod) || v.Pod.GetDeletionTimestamp() != nil {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, agentPatience)
@@ -35,6 +35,16 @@ func (v *View) ReadVolume(ctx context.Context, client *cluster.Client) {
 		v.note(fmt.Errorf("the agent shows only totals: the names of collections need a token for the whole server, from Secret %s", AccessOf(v.Pod).Tokens))
 	}
 	v.Volume = volume
+}
+
+// isInitializing tells whether the containers of a Pod wait for its init containers.
+func isInitializing(pod *unstructured.Unstructured) bool {
+	containers, _, _ := unstructured.NestedSlice(pod.Object, "status", "containerStatuses")
+	return slices.ContainsFunc(containers, func(one any) bool {
+		container, _ := one.(map[string]any)
+		reason, _, _ := unstructured.NestedString(container, "state", "waiting", "reason")
+		return reason == "PodInitializing"
+	})
 }
 
 // HasAgent tells whether a Pod has the agent. The server starts without the agent if the agent fails.
