@@ -71,14 +71,16 @@ func (p *patient) treat(t *testing.T, row advice) {
 		return !slices.ContainsFunc(row.reasons, func(why finding.Reason) bool { return !p.shows(status, why) })
 	})
 	command := firstCommand(status)
-	if command == "" {
+	if command == "" && row.outside == "" {
 		t.Fatalf("status prints no command:\n%s", status)
 	}
 	t.Logf("$ kubectl chroma status\n%s", status)
 	if row.correct != nil {
 		row.correct(p)
 	}
-	p.typeAtTerminal(command, row.edit)
+	if command != "" {
+		p.typeAtTerminal(command, row.edit)
+	}
 	if row.afterwards != nil {
 		row.afterwards(p)
 	}

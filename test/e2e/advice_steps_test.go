@@ -104,6 +104,12 @@ func emptyVolume(p *patient)     { p.onStoppedVolume("find . -mindepth 1 -delete
 func removeDisk(p *patient)      { p.onStoppedVolume(`mv "$0" "$0-gone"`) }
 func truncateIndexes(p *patient) { p.onStoppedVolume("truncate -s 1000 */data_level0.bin") }
 
+// loseLogAndIndexes deletes the entries that an index has, as Chroma does without the agent.
+func loseLogAndIndexes(p *patient) {
+	p.onStoppedVolume(`sqlite3 chroma.sqlite3 "DELETE FROM embeddings_queue WHERE seq_id < (SELECT m.seq_id FROM max_seq_id m
+		JOIN segments s ON s.id = segment_id WHERE scope = 'VECTOR' AND topic LIKE '%' || collection)"; truncate -s 1000 */data_level0.bin`)
+}
+
 // moveToSmallDisk leaves room for the log, but not for a copy of the database.
 func moveToSmallDisk(p *patient) {
 	p.addCollection("filler", 900, 2048)
@@ -150,7 +156,7 @@ func (p *patient) addCollection(name string, records, dimension int) {
 	maps.Copy(p.single.data, added)
 }
 
-func addLargeIndex(p *patient) { p.addCollection("large", 4000, 4096) }
+func addLargeIndex(p *patient) { p.addCollection("large", 5000, 4096) }
 
 func leaveOldIndex(p *patient) {
 	p.must(os.Mkdir(filepath.Join(p.folderOf("demo"), "00000000-0000-4000-8000-000000000000.damaged"), 0o755))

@@ -51,7 +51,7 @@ func TestAdvice(t *testing.T) {
 					continue
 				}
 				if shared == nil {
-					shared = group.admit(t, strconv.Itoa(7800+20*i+j))
+					shared = group.admit(t, strconv.Itoa(8100+20*i+j))
 				}
 				if !t.Run(string(row.reasons[0])+row.variant, func(t *testing.T) { shared.treat(t, row) }) {
 					shared.dump()
@@ -97,13 +97,15 @@ var adviceTable = []struct {
 	{"Log", singlePatient, []advice{
 		{reasons: reasons{finding.LogIncomplete, finding.BackupNeedsLog}, provoke: inTurn(fillIndex, dropLog)},
 		{reasons: reasons{finding.BackupIncomplete}, provoke: inTurn(fillIndex, dropLog, startBackup, waitFor("BackupReady", "BackupIncomplete"), deleteJobs)},
-		{reasons: reasons{finding.IndexDamaged}, provoke: inTurn(fillIndex, saveAll, dropLog, truncateIndexes, serverRuns)},
+		{reasons: reasons{finding.IndexDamaged}, provoke: inTurn(fillIndex, saveAll, loseLogAndIndexes, serverRuns)},
 		// This row removes the backups, so it is the last one.
 		{reasons: reasons{finding.HistoryWithoutLog, finding.LogIncomplete}, provoke: inTurn(setSpec(`backup: null, storage: {keepLog: false, history: 48h}`), serverRuns)},
 	}},
-	{"Limits", singlePatient, []advice{
+	{"Space", singlePatient, []advice{
 		{reasons: reasons{finding.CompactNoSpace}, provoke: inTurn(moveToSmallDisk, requestCompaction, serverRuns), correct: enlargeDisk},
-		{reasons: reasons{finding.IndexNotBuilt}, provoke: inTurn(addLargeIndex, setSpec(`resources: {limits: {memory: 64Mi}}`), serverRuns, truncateIndexes, serverRuns)},
+	}},
+	{"Memory", singlePatient, []advice{
+		{reasons: reasons{finding.IndexNotBuilt}, provoke: inTurn(addLargeIndex, setSpec(`resources: {limits: {memory: 96Mi}}`), serverRuns, truncateIndexes, serverRuns)},
 	}},
 	{"Backup", singlePatient, []advice{
 		{reasons: reasons{finding.BackupShrank}, provoke: inTurn(saveAll, loseMostRecords), afterwards: deleteCopy},
