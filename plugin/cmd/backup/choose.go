@@ -25,6 +25,8 @@ type chosenBackup struct {
 	isLast bool
 	// isListed is false for a backup from the status.
 	isListed bool
+	// wasReported says that the status had the backup at the choice. It can get it while the user reads the question.
+	wasReported bool
 	// aboutSteps tells of steps that the backup lacks. It can be empty.
 	aboutSteps string
 }
@@ -108,6 +110,7 @@ func entryOf(v *live.View, all []chroma.BackupStatus, chosen catalog.Backup) (*c
 	}
 	return &chosenBackup{
 		BackupStatus: one, full: *withID(all, chosen.Full().ID), isLast: one == &all[len(all)-1], isListed: true,
+		wasReported: matches(v.Chroma.Status.Backup, one.Snapshot),
 	}, nil
 }
 

@@ -81,7 +81,7 @@ func (r *replacement) returningData() string {
 		return text + fmt.Sprintf(" That is the time of the last step after the full backup %.8s.", chosen.Continues)
 	}
 	// Older agents stored the time when the data was already read.
-	if !matches(r.view.Chroma.Status.Backup, chosen.Snapshot) {
+	if !chosen.wasReported {
 		text += " Writes during that backup can be lost too."
 	}
 	return text
