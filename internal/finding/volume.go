@@ -47,7 +47,8 @@ func Volume() []Entry {
 			do("To go on without the data", "kubectl chroma restart <without-backups> -n <namespace>")).
 			because("The volume may now point to a different folder or disk, for example after a node was reinstalled."),
 		problem(LogIncomplete, on(DataIntact), "The data is intact, but a power failure can lose records of <collections>.",
-			do("To keep the log after the next restart", "kubectl patch chroma <unkept-log> -n <namespace> --type=merge -p", `{"spec":{"storage":{"keepLog":true}}}`),
+			do("To keep the log, which needs a restart", "kubectl patch chroma <unkept-log> -n <namespace> --type=merge -p "+
+				`{"spec":{"storage":{"keepLog":true}}} && kubectl chroma restart <name> -n <namespace>`),
 			do("The protection returns at the next start, if the present data fits. If needed, raise spec.storage.size first. To restart the server",
 				"kubectl chroma restart <name> -n <namespace>")).
 			because("The agent builds a damaged index again from Chroma's write-ahead log. The log needs about as much space as the vectors, and 15 % of the volume must stay free. " +

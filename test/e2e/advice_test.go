@@ -51,7 +51,7 @@ func TestAdvice(t *testing.T) {
 					continue
 				}
 				if shared == nil {
-					shared = group.admit(t, strconv.Itoa(8100+20*i+j))
+					shared = group.admit(t, strconv.Itoa(7200+20*i+j))
 				}
 				if !t.Run(string(row.reasons[0])+row.variant, func(t *testing.T) { shared.treat(t, row) }) {
 					shared.dump()
