@@ -100,9 +100,8 @@ func (p *patient) onStoppedVolume(script string) {
 	p.whileStopped("demo", func() { p.inside("", "sh", "-ec", `cd "$0"; `+script, p.folderOf("demo")) })
 }
 
-func emptyVolume(p *patient)     { p.onStoppedVolume("find . -mindepth 1 -delete") }
-func removeDisk(p *patient)      { p.onStoppedVolume(`mv "$0" "$0-gone"`) }
-func truncateIndexes(p *patient) { p.onStoppedVolume("truncate -s 1000 */data_level0.bin") }
+func emptyVolume(p *patient) { p.onStoppedVolume("find . -mindepth 1 -delete") }
+func removeDisk(p *patient)  { p.onStoppedVolume(`mv "$0" "$0-gone"`) }
 
 // loseLogAndIndexes deletes the entries that an index has, as Chroma does without the agent.
 func loseLogAndIndexes(p *patient) {
@@ -155,8 +154,6 @@ func (p *patient) addCollection(name string, records, dimension int) {
 	p.must(added.Load(p.Context(), p.single.admin()))
 	maps.Copy(p.single.data, added)
 }
-
-func addLargeIndex(p *patient) { p.addCollection("large", 5000, 4096) }
 
 func leaveOldIndex(p *patient) {
 	p.must(os.Mkdir(filepath.Join(p.folderOf("demo"), "00000000-0000-4000-8000-000000000000.damaged"), 0o755))

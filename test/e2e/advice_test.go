@@ -103,9 +103,7 @@ var adviceTable = []struct {
 	}},
 	{"Space", singlePatient, []advice{
 		{reasons: reasons{finding.CompactNoSpace}, provoke: inTurn(moveToSmallDisk, requestCompaction, serverRuns), correct: enlargeDisk},
-	}},
-	{"Memory", singlePatient, []advice{
-		{reasons: reasons{finding.IndexNotBuilt}, provoke: inTurn(addLargeIndex, setSpec(`resources: {limits: {memory: 96Mi}}`), serverRuns, truncateIndexes, serverRuns)},
+		{reasons: reasons{finding.IndexNotBuilt}, unproven: "It needs a memory limit that suffices for the check of an index, but not for its build. The indexes of this test are too small."},
 	}},
 	{"Backup", singlePatient, []advice{
 		{reasons: reasons{finding.BackupShrank}, provoke: inTurn(saveAll, loseMostRecords), afterwards: deleteCopy},
