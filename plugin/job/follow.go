@@ -9,13 +9,13 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dustin/go-humanize"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/plugin/change"
+	"github.com/function-chroma/function-chroma/plugin/status"
 )
 
 // Run a Job: create it, and print its log as progress until it has ended. The line about its creation goes to a writer.
@@ -119,8 +119,8 @@ func (f *follower) copyLog(ctx context.Context, of attempt) error {
 		case err != nil && !errors.Is(err, io.EOF):
 			return err //nolint:wrapcheck // The caller names the log.
 		}
-		if download := report.LastProgress(line); download != nil {
-			line = fmt.Sprintf("downloading the backup: %s of %s", humanize.IBytes(uint64(max(0, download.Done))), humanize.IBytes(uint64(max(0, download.Total))))
+		if progress := report.LastProgress(line); progress != nil {
+			line = status.DescribeProgress(progress)
 		}
 		if strings.HasPrefix(line, "{") {
 			f.document = line

@@ -19,6 +19,9 @@ func progressOf(progress *report.Progress) *v1.Progress {
 	return &v1.Progress{Step: string(progress.Step), Collection: progress.Collection, Done: progress.Done, Total: progress.Total}
 }
 
+// DescribeProgress returns a line of the agent's log in words.
+func DescribeProgress(progress *report.Progress) string { return work(progressOf(progress)) }
+
 // startLines remembers how far the start of a Pod has come. Between two steps, neither the log nor the condition names one.
 type startLines struct {
 	// step is from the agent's log, and detail from the condition.

@@ -39,7 +39,7 @@ func (s saver) judgeAgents(
 		return "", nil
 	}
 	cause := fmt.Sprintf("the agent %s seems to have restarted without its index", agent)
-	suspicion = fmt.Sprintf("The backup is suspect, and a restore from it overwrites nothing: %s.", cause)
+	suspicion = fmt.Sprintf("The backup is suspect, so a restore from it only adds what is missing: %s.", cause)
 	if draft.LostIndex() == "" { // A loss has its own commands.
 		suspicion += " If no vectors are missing, run this and back up again: " + s.annotateCommand(census.StartedEmpty)
 	}
