@@ -10,8 +10,8 @@ import (
 	"github.com/function-chroma/function-chroma/function/backup"
 )
 
-// This file has the rules for a volume that a user gives up. The function never deletes a PVC: the plugin does, after it
-// has retained the PersistentVolume.
+// This file has the rules for a volume that a user gives up. The function never deletes a PVC: the plugin does, after
+// it has retained the PersistentVolume.
 
 // validateReplacement checks the fields of a request that concern the volume.
 func (r Restore) validateReplacement(request chroma.RestoreRequest, volume Volume) error {

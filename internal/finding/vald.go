@@ -59,7 +59,8 @@ func valdPhases() []Entry {
 			do("To correct the overlay", editVald)).
 			because("An overlay has the structure of a ValdRelease: its agent is in spec.agent."),
 		problem(VolumeSizeKept, on(FieldsIgnored), "The volumes of the agents keep their size in these clusters: <clusters>.",
-			advise("If the current size is enough, set it in spec.agent.persistentVolume.size of the overlay. Only a Vald in a new cluster gets the new size.")).
+			do("Only a Vald in a new cluster gets the new size. If the current size is enough, "+
+				"set it in spec.agent.persistentVolume.size of the overlay", editVald)).
 			because("Kubernetes cannot change the size of the volumes of an existing StatefulSet. All other changes take effect."),
 		problem(TooFewAgents, on(FieldsIgnored), "spec.vectorEngine.vald.gateway.indexReplica is above the number of agents in these clusters: <clusters>.",
 			do("To lower indexReplica, or to add machines for agents", editVald)).

@@ -30,6 +30,7 @@ func valdChanges() []Entry {
 		because("The PVCs of an earlier Vald or of removed agents stay, and new agents use them. Their annotations record the settings of the index.")
 	otherIndex.Conditions = on(UpgradeBlocked, VectorsSaved)
 	otherIndex.Fixes = []Fix{
+		do("To go back to the earlier settings for cluster <clusters>", editVald),
 		allow, annotate, do("To finish an allowed change, delete the old index with its vectors", "kubectl delete pvc,pod -l app=<agents> -n <namespace>"), dispose,
 	}
 	return []Entry{

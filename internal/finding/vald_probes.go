@@ -16,7 +16,8 @@ func valdProbes() []Entry {
 			do("To see why", "kubectl describe apiservice v1beta1.metrics.k8s.io"),
 			do("When it is available, restart the discoverer", restart)).because(cause),
 		problem(AgentHasOtherIndex, on(), "The loaded index of an agent differs from the ValdRelease.",
-			advise("To keep the vectors, restore the earlier settings before an agent restarts. Otherwise, delete the agents' PVCs and Pods.")).
+			do("To keep the vectors, restore the earlier settings before an agent restarts", editVald),
+			advise("To give up the vectors, delete the agents' PVCs and Pods.")).
 			because("An agent reads these settings only when it starts. It then deletes each vector of another dimension."),
 		problem(AgentLostIndex, on(), "An agent has lost its index.",
 			do("To add the missing vectors and replicas, and also vectors that you removed after the backup",

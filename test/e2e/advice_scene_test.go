@@ -15,6 +15,8 @@ import (
 	"testing"
 	"time"
 
+	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
+	"github.com/function-chroma/function-chroma/function/vald/values"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
@@ -56,6 +58,15 @@ func singlePatient(t *testing.T, port string) *patient {
 func valdPatient(t *testing.T, port string) *patient {
 	t.Helper()
 	return admit(newValdDisaster(t, port, 1))
+}
+
+func patientInMemory(t *testing.T, port string) *patient {
+	t.Helper()
+	d := newValdDisaster(t, port, 1)
+	last := len(d.files) - 1
+	d.files[last] = values.Values(d.files[last]).With("spec.vectorEngine."+atVolumes, false).
+		With("metadata.annotations", map[string]any{valdv1.AnnotationDisposableData: "true"})
+	return admit(d)
 }
 
 // treat runs one row.

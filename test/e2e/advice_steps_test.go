@@ -8,14 +8,18 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/agent/volume/state"
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/vald/values"
 	"github.com/function-chroma/function-chroma/test/support/dataset"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
 
 // A step provokes a problem of TestAdvice, or removes its cause.
@@ -155,6 +159,32 @@ func (p *patient) addCollection(name string, records, dimension int) {
 	maps.Copy(p.single.data, added)
 }
 
+// loseLargeIndex leaves the file of an agent that ran out of memory during the build. Many links make few records large.
+func loseLargeIndex(p *patient) {
+	added := dataset.Data{dataset.Default("large"): {
+		Space: "l2", Metadata: map[string]any{"hnsw:space": "l2", "hnsw:M": int64(2500)}, Records: p.single.random.Records(3000, 8),
+	}}
+	p.must(added.Load(p.Context(), p.single.admin()))
+	maps.Copy(p.single.data, added)
+	inTurn(setSpec(`resources: {limits: {memory: 96Mi}}`), serverRuns)(p)
+	p.onStoppedVolume(`largest=$(ls -S */data_level0.bin | head -1); truncate -s 1000 "$largest"
+		printf 'boot %s, memory limit %d' "$(cat /proc/sys/kernel/random/boot_id)" $((96 << 20)) >"$(dirname "$largest").attempt"`)
+}
+
+// stallAfterRestart tells the agent that it has had its one restart for the next entry of the log.
+func stallAfterRestart(p *patient) {
+	p.onStoppedVolume(`next=$(sqlite3 chroma.sqlite3 'SELECT max(seq_id) + 1 FROM embeddings_queue')
+		sed -i "s/^{/{\"restartedFor\":$next,/" ` + state.File)
+	serverRuns(p)
+	p.hasData()
+	server := p.single.admin()
+	plain, err := server.Collection(p.Context(), "plain")
+	p.must(err)
+	id := slices.Sorted(maps.Keys(p.single.data[dataset.Default("plain")].Records))[0]
+	bad := client.Records{IDs: []string{id}, Metadatas: []map[string]any{{"chroma:document": 7}}}
+	p.Logf("the answer to the update: %v", server.Update(p.Context(), plain.ID, bad))
+}
+
 func leaveOldIndex(p *patient) {
 	p.must(os.Mkdir(filepath.Join(p.folderOf("demo"), "00000000-0000-4000-8000-000000000000.damaged"), 0o755))
 }
@@ -260,6 +290,12 @@ func writeWithoutStore(p *patient) {
 }
 
 func restartStore(p *patient) { p.stopRepository = p.ward.startStoreAt("repository", p.repository) }
+
+func recreateWithOtherDimension(p *patient) {
+	p.vald.waitRecords(strconv.Itoa(backupDimension))
+	p.vald.deleteVald()
+	p.vald.propose(p.vald.spec.With(atDimension, 64))
+}
 
 func emptyAgent(p *patient) { p.vald.harmSecondAgent("*", os.RemoveAll) }
 

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
@@ -27,8 +28,6 @@ type advice struct {
 
 	// outside says why no command in the cluster can end the problem.
 	outside string
-	// unproven says why the test cannot provoke or end a problem whose fix is in the cluster.
-	unproven string
 }
 
 // TestAdvice provokes each problem with data, and runs the command that status prints first. To run one row:
@@ -45,8 +44,8 @@ func TestAdvice(t *testing.T) {
 			var shared *patient
 			for j, row := range group.rows {
 				if row.provoke == nil {
-					if row.outside+row.unproven == "" {
-						t.Errorf("%v needs provoke, outside or unproven", row.reasons)
+					if row.outside == "" {
+						t.Errorf("%v needs provoke or outside", row.reasons)
 					}
 					continue
 				}
@@ -92,7 +91,7 @@ var adviceTable = []struct {
 		{reasons: reasons{finding.CompactInvalid}, provoke: runKubectl("annotate --overwrite chroma demo " + chroma.AnnotationCompact + "=now!")},
 		{reasons: reasons{finding.CompactIncomplete}, provoke: inTurn(leaveOldIndex, requestCompaction, serverRuns)},
 		{reasons: reasons{finding.CompactFailed}, provoke: inTurn(killCompaction, serverRuns)},
-		{reasons: reasons{finding.ServerStalled}, unproven: "The function restarts the server itself, as TestStalledServerRecovers shows. The command is for a repair that has failed."},
+		{reasons: reasons{finding.ServerStalled}, provoke: inTurn(setSpec(`access: null`), serverRuns, stallAfterRestart)},
 	}},
 	{"Log", singlePatient, []advice{
 		{reasons: reasons{finding.LogIncomplete, finding.BackupNeedsLog}, provoke: inTurn(fillIndex, dropLog)},
@@ -103,7 +102,9 @@ var adviceTable = []struct {
 	}},
 	{"Space", singlePatient, []advice{
 		{reasons: reasons{finding.CompactNoSpace}, provoke: inTurn(moveToSmallDisk, requestCompaction, serverRuns), correct: enlargeDisk},
-		{reasons: reasons{finding.IndexNotBuilt}, unproven: "It needs a memory limit that suffices for the check of an index, but not for its build. The indexes of this test are too small."},
+	}},
+	{"Memory", singlePatient, []advice{
+		{reasons: reasons{finding.IndexNotBuilt}, provoke: inTurn(loseLargeIndex, serverRuns)},
 	}},
 	{"Backup", singlePatient, []advice{
 		{reasons: reasons{finding.BackupShrank}, provoke: inTurn(saveAll, loseMostRecords), afterwards: deleteCopy},
@@ -150,10 +151,16 @@ var adviceTable = []struct {
 		{reasons: reasons{finding.NeverSaved}, provoke: setOverlay(`agent: {ngt: {auto_index_duration_limit: -1h}}, manager: {index: {indexer: {auto_index_duration_limit: -1h, auto_index_length: 100}}}`), edit: "s/: -1h$/: 2s/"},
 		{reasons: reasons{finding.AgentStartedEmpty}, outside: "Without a backup, only the application has the vectors. TestValdLossUnderWrites then runs the command."},
 		{reasons: reasons{finding.BackupNeedsLocalVald}, outside: "The backups need an installation in the other cluster, where Vald runs."},
-		{reasons: reasons{finding.VolumeTooSmall, finding.VolumeSizeKept}, unproven: "The volumes of this cluster cannot grow, and the advice names a size, but no command that sets it."},
-		{reasons: reasons{finding.OnlyInMemory}, unproven: "Volumes need new agents, so no single command is safe. TestValdVolumes runs the printed ones."},
-		{reasons: reasons{finding.IndexNotRecorded}, unproven: "It ends by itself when the agents run, as TestValdIndexSettings shows."},
-		{reasons: reasons{finding.PVCHasOtherIndex, finding.AgentHasOtherIndex}, unproven: "The user chooses between the vectors and the new settings. TestValdIndexSettings does both."},
+		{reasons: reasons{finding.VolumeTooSmall}, outside: "The storage must enlarge the disks."},
+		{reasons: reasons{finding.IndexNotRecorded}, outside: "Only the user knows the earlier dimension. TestValdIndexSettings shows that the warning ends when the agents run."},
+	}},
+	{"ValdVolumes", valdPatient, []advice{
+		{reasons: reasons{finding.VolumeSizeKept}, provoke: setOverlay(`agent: {persistentVolume: {size: 9Gi}}`), edit: "s/size: 9Gi$/size: 2Gi/"},
+		{reasons: reasons{finding.PVCHasOtherIndex}, provoke: recreateWithOtherDimension, edit: "s/dimension: 64$/dimension: 128/"},
+	}},
+	{"ValdInMemory", patientInMemory, []advice{
+		{reasons: reasons{finding.OnlyInMemory}, provoke: runKubectl("annotate vor small " + valdv1.AnnotationDisposableData + "-")},
+		{reasons: reasons{finding.AgentHasOtherIndex}, provoke: setSpec(`vectorEngine: {vald: {agent: {ngt: {dimension: 64}}}}`), edit: "s/dimension: 64$/dimension: 128/"},
 	}},
 	{groupOfAgent, singlePatient, []advice{
 		{reasons: reasons{finding.CompactUnsupported}, provoke: inTurn(disableAgent, requestCompaction, waitFor("Compacted", "CompactUnsupported"), enableAgent)},

@@ -135,7 +135,7 @@ func (d diskDrill) damageDatabase() {
 	d.shown(fine, "wake", "demo", "--wait")
 	d.kubectl("create", "job", "scheduled", "--from=cronjob/demo-backup")
 	d.waitReason("DataIntact", "DatabaseDamaged")
-	d.obey(fine, d.showStatus(unhealthy), "restore", "--yes")
+	d.obey(fine, d.showStatus(fine), "restore", "--yes") // The exit code only says whether the server serves.
 }
 
 // A timedWrite adds one record. Without an acknowledgement, it may or may not have taken effect.

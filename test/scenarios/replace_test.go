@@ -169,7 +169,7 @@ func TestEmptiedVolumeIsRestoredEachTime(t *testing.T) {
 
 func TestEmptiedVolumeWaitsForUser(t *testing.T) {
 	skip.Variant(t)
-	const waits = "Filling DataMissing DataMissing"
+	const waits = "Filling DataMissing DataMissing" //nolint:dupword // Two conditions have this reason.
 	for name, tc := range map[string]struct {
 		event func(*run)
 		want  string

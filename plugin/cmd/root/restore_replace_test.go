@@ -185,7 +185,7 @@ func (r *replacing) remove(kinds ...schema.GroupVersionKind) {
 }
 
 func TestReplaceInEachState(t *testing.T) {
-	const saved, unsaved = "list read backup list list", "list read list"
+	const saved, unsaved = "list read backup list list", "list read list" //nolint:dupword // Two Jobs list.
 	for name, tc := range map[string]struct {
 		before     func(*replacing)
 		jobs, want string
