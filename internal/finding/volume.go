@@ -6,7 +6,7 @@ package finding
 func Volume() []Entry {
 	return append([]Entry{
 		good(Intact, on(DataIntact), "The start found no damage in the vector indexes, "+
-			"and a power failure cannot lose records. A full backup or kubectl chroma repair checks the whole database."),
+			"and a power failure cannot lose records. A full backup or repair checks the whole database."),
 		good(IndexRebuilt, on(DataIntact), "The vector indexes of <collections> were damaged or missing. The agent built them again from Chroma's write-ahead log, and no record is lost.").
 			because("Chroma never syncs its vector indexes to the disk, so a power failure can damage them. A backup has none. " +
 				"A nearly empty index can miss an update."),
