@@ -60,6 +60,9 @@ func TestStageAndLastWrites(t *testing.T) {
 	fills := func(s *scene) {
 		s.Status.Restore.Phase, s.Status.Restore.Replacement = chroma.RestoreFilling, chroma.ReplacementRestoring
 	}
+	sent := func(request string) func(*scene) {
+		return func(s *scene) { s.Annotations = map[string]string{chroma.AnnotationRestore: request} }
+	}
 	steps := func(s *scene) { s.has(finding.ContinuousBackupReady, finding.ContinuousCurrent) }
 	for name, tc := range map[string]struct {
 		edit func(*scene)
@@ -76,6 +79,8 @@ func TestStageAndLastWrites(t *testing.T) {
 		"DamagedSince": {func(s *scene) { steps(s); s.has(finding.DataIntact, finding.DatabaseDamaged) }, result{NotBegun, Damaged}},
 		"OtherRestore": {func(s *scene) { fills(s); s.Status.Restore.ID = chroma.RestoreEmptied }, result{NotBegun, HeldByRestore}},
 		"Accepted":     {func(s *scene) { fills(s); s.Status.PVCUID = "old" }, result{Chosen, HeldByRestore}},
+		"Sent":         {sent(`{"id":"2"}`), result{NotBegun, HeldByRestore}},
+		"CancelSent":   {sent(`{"id":"2","cancel":true}`), result{NotBegun, SavedByBackup}},
 		"BetweenPVCs":  {func(s *scene) { fills(s); s.Status.PVCUID, s.hasPVC, s.serves = "", false, false }, result{PVCDeleted, NoServer}},
 		"NewVolumeFails": {func(s *scene) {
 			fills(s)

@@ -50,7 +50,7 @@ func LastWritesOf(v *live.View) LastWrites {
 		return Damaged
 	case steps.Reason == string(finding.ContinuousCurrent) && !lacksLastStep(v):
 		return SavedByStep
-	case v.Restore().Runs(), v.Restore().LacksData():
+	case v.Restore().Runs(), v.Restore().LacksData(), v.PendingRestore() != nil && !v.PendingRestore().Cancel:
 		return HeldByRestore
 	}
 	return SavedByBackup

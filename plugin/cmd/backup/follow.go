@@ -103,8 +103,9 @@ func progressOf(v *live.View) string {
 	server := live.ConditionOf(v.Reported(), string(finding.ServerReady))
 	lost := currentRequest(v).LostPVC
 	isGivenUp := lost != "" && lost == live.Text(v.Reported(), "status", "pvcUID")
+	reportsStop := v.Pod != nil && v.Pod.GetDeletionTimestamp() != nil && server.Status == "False"
 	switch {
-	case isGivenUp && (v.Pod == nil || v.Pod.GetDeletionTimestamp() == nil): // Their advice is about the old volume.
+	case isGivenUp && !reportsStop: // Their advice is about the old volume.
 		return "The restore waits until the old PVC is gone."
 	case restored.Reason == string(finding.RestoreWaiting) && server.Status == "False":
 		return "The restore waits for the server. " + server.Message
