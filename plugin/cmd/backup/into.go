@@ -197,7 +197,17 @@ func (o *restoreOptions) submit(ctx context.Context, v *live.View, request chrom
 
 func (o *restoreOptions) decideCancel(v *live.View) change.Action {
 	action, name, last := change.Action{UID: v.Object.GetUID()}, change.Name(v.Object), v.Restore()
+	keepsOldPVC := awaitsPVCDeletion(v) && replace.Volume{PVC: v.PVC}.HasPVC()
 	switch {
+	case currentRequest(v).Replace && !keepsOldPVC: // The status says only later that data is missing.
+		action.Explanation = fmt.Sprintf("The old PVC is deleted, and --cancel does not bring it back. "+
+			"So %s can start empty, and then serves and backs up the data that it has.", name)
+		intent := replace.IntentOf(v)
+		if intent.ID == currentRequest(v).ID && intent.Volume != "" {
+			command := replace.ReturnCommand(v.Object, intent.Volume)
+			action.Notes = []string{"to return to the old volume instead, wait for the new PVC, and run: " + command}
+		}
+		action.Question = "Cancel the restore?"
 	case last.LacksData():
 		action.Explanation = fmt.Sprintf("The restore (%s) is not complete, so %s is empty or lacks records. "+
 			"It then serves and backs up the data that it has, and that backup becomes the latest one.", last.ID, name)

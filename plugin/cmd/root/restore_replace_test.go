@@ -320,6 +320,18 @@ func (r *replacing) stopAt(line, part string) {
 	r.fault = nil
 }
 
+func TestCancelAsksOnceOldPVCIsDeleted(t *testing.T) {
+	const cancel = "restore --cancel --into demo"
+	r := newReplacing(t, "backup")
+	r.stopAt(replaceDemo, "/persistentvolumeclaims/")
+	r.do(cancel, exit.Fine)
+	r.stopAt(replaceDemo, "/persistentvolumeclaims/")
+	if err := r.Delete(cluster.PersistentVolumeClaim(), "default", "demo-1", "Background"); err != nil {
+		t.Fatal(err)
+	}
+	r.do(cancel, exit.Usage, "can start empty", "--volume "+r.volume(0))
+}
+
 func TestReplaceContinuesAfterEachStep(t *testing.T) {
 	r := newReplacing(t, "backup")
 	r.stopAt(replaceDemo, chroma.AnnotationRestore+`"`) // The new backup is now latest.

@@ -73,6 +73,7 @@ func (c *comeback) isBound() bool { return live.Text(c.view.PVC, "spec", "volume
 func (c *comeback) obstacle() error {
 	v, last, pvc := c.view, c.view.Restore(), chroma.PVCName(c.view.Name())
 	claim := ptr.Deref(reconcile.Convert[corev1.PersistentVolume](c.pv.Object).Spec.ClaimRef, corev1.ObjectReference{})
+	givesUpPVC := last.Runs() && live.RestoreRequest(last.Request).LostPVC == v.Chroma.Status.PVCUID
 	switch {
 	case claim.Namespace != v.Namespace() || claim.Name != pvc:
 		return fmt.Errorf("its spec.claimRef does not name PVC %s/%s, so it can have other data", v.Namespace(), pvc)
@@ -86,8 +87,9 @@ func (c *comeback) obstacle() error {
 		return fmt.Errorf("a server must open the data. First run: kubectl chroma wake %s", change.Arguments(v.Object))
 	case c.isBound() && v.PVC.GetDeletionTimestamp() != nil:
 		return fmt.Errorf("PVC %s is being deleted. Try again when it is gone", pvc)
-	case v.PendingRestore() != nil && !v.PendingRestore().Cancel,
-		last.Runs() && live.RestoreRequest(last.Request).LostPVC == v.Chroma.Status.PVCUID:
+	case givesUpPVC && !(replace.Volume{PVC: v.PVC}).HasPVC(): // After --cancel, an empty server could start.
+		return fmt.Errorf("a restore is replacing PVC %s. Try again when the new PVC exists", pvc)
+	case v.PendingRestore() != nil && !v.PendingRestore().Cancel, givesUpPVC:
 		return fmt.Errorf("a restore is about to begin. First run: kubectl chroma restore --cancel --into %s -n %s",
 			v.Name(), v.Namespace())
 	case v.PVC != nil && !c.isBound() && string(v.PVC.GetUID()) != v.Chroma.Status.PVCUID:
