@@ -14,6 +14,7 @@ import (
 func TestGoBackAndReturn(t *testing.T) {
 	overlap(t)
 	c := newSingleNodeVictim(t, "7068", 3, nil)
+	c.setInFile("spec.image", image("1.5.0"))
 	c.firstDay()
 	plain, backup := dataset.Default("plain"), c.state().Backup
 	before, first := maps.Clone(c.data[plain].Records), c.pvc("demo").Spec.VolumeName
@@ -23,32 +24,32 @@ func TestGoBackAndReturn(t *testing.T) {
 		c.hasData()
 	}
 	setVersion := func(version string) {
-		c.setInFile("spec.image", strings.Replace(backup.Image, "1.5.9", version, 1))
+		c.setInFile("spec.image", image(version))
 		c.applyFiles()
 	}
-	setVersion("1.5.90")
-	c.waitReady("demo", "1.5.90")
+	setVersion("1.5.9")
+	c.waitReady("demo", "1.5.9")
 	c.addRecords()
 	after := maps.Clone(c.data[plain].Records)
 
 	t.Log("Go back to the data before the upgrade.")
 	goBack := []string{"restore", backup.Snapshot[:8], "--into=demo", "--replace"}
 	c.says(c.shown(misused, goBack...), "upgrades the restored data", "is whole")
-	setVersion("1.5.9")
+	setVersion("1.5.0")
 	output := c.shown(fine, append(goBack, "--yes")...)
 	c.says(output, "has the abandoned writes", "it is now latest")
-	c.waitReady("demo", "1.5.9")
+	c.waitReady("demo", "1.5.0")
 	hasRecords(before)
 
 	t.Log("Return to the first volume, and delete the second one.")
 	second := c.pvc("demo").Spec.VolumeName
 	output = c.obey(refused, output, "volume accept", "--yes", "--timeout=3m")
-	setVersion("1.5.90")
+	setVersion("1.5.9")
 	_, next, _ := strings.Cut(output, "To continue")
 	c.says(c.obey(fine, next, "volume accept", "--timeout=3m"), "The returned data is now latest")
 	c.says(c.kubectl("get", "pv", first), "Retain Bound")
 	c.says(c.kubectl("get", "pv", second), "Retain Released")
-	c.waitReady("demo", "1.5.90")
+	c.waitReady("demo", "1.5.9")
 	hasRecords(after)
 	c.says(c.kubectl(strings.Fields(c.printed(output, "kubectl delete pv"))[1:]...), second, "deleted")
 
