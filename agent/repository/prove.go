@@ -15,6 +15,11 @@ func (r Repository) Prove(ctx context.Context, all catalog.Catalog, choice catal
 	if err != nil {
 		return err
 	}
+	if chosen.Format == "" { // A user has made it.
+		if err := r.findDatabase(ctx, chosen); err != nil {
+			return err
+		}
+	}
 	return r.Fetch(ctx, chosen, filepath.Join(r.Scratch, "proof"), func() error {
 		if err := r.Dump(ctx, chosen.Snapshots()[0], io.Discard); err != nil || chosen.Steps == nil {
 			return err

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -34,6 +35,8 @@ func TestRestoreOfUsersSnapshot(t *testing.T) {
 		if left, _ := os.ReadDir(folder); succeeded || !strings.Contains(message, tc.want) || len(left) > 0 {
 			t.Errorf("%s: want %q and an empty volume, got %q and %v", name, tc.want, message, left)
 		}
+		read := append([]string{arguments.VariableReadSnapshot + "=latest"}, secret...)
+		wantEnd(t, read, []string{"snapshots", "--of=docker/" + name}, 1, tc.want)
 	}
 
 	save("parent", "1.5.9", "chroma.sqlite3") // The user follows the advice.
