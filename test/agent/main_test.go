@@ -57,8 +57,9 @@ func agent(t testing.TB, arguments ...string) *exec.Cmd {
 	}
 	// The defaults are for a container of its own. Other users can have files there, and the tests can run in a Pod.
 	temporary := t.TempDir()
-	if arguments[0] == "watch" {
-		arguments = slices.Concat([]string{"watch", "--termination-log=" + filepath.Join(temporary, "none")}, arguments[1:])
+	if name := arguments[0]; name == "watch" || name == "prepare" {
+		own := []string{name, "--termination-log=" + filepath.Join(temporary, "none"), "--relayed=" + filepath.Join(temporary, "relayed")}
+		arguments = slices.Concat(own, arguments[1:])
 	}
 	command := exec.CommandContext(t.Context(), path, arguments...)
 	// With -race, the agent has the race detector too. Its exit code would not show a race, because tests kill it or expect a failure.

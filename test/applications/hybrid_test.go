@@ -36,7 +36,7 @@ func TestHybridSearchSurvivesRestore(t *testing.T) {
 		}
 	}
 	start := func(folder string) *server.Server {
-		agent("prepare", "--folder="+folder, "--pvc=1", "--version=vecturadb="+server.VecturaDB)
+		agent("prepare", "--relayed="+filepath.Join(t.TempDir(), "relayed"), "--folder="+folder, "--pvc=1", "--version=vecturadb="+server.VecturaDB)
 		return server.Start(t, program, server.Options{Volume: folder})
 	}
 

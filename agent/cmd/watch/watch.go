@@ -72,9 +72,13 @@ func (w Watch) Run(ctx context.Context, out io.Writer) error {
 }
 
 func newSidecar(flags Watch) *sidecar {
+	witness := &loss.Witness{}
+	if flags.InPod() { // Elsewhere, the file can be from the agent of another volume.
+		witness = loss.NewWitness(flags.Folder, loss.Memory(flags.Relayed))
+	}
 	return &sidecar{
 		Watch: flags, state: &sync.Mutex{}, requests: access.NewRequestMetrics(), suspicions: make(chan struct{}, 1),
-		witness: loss.NewWitness(flags.Folder, loss.Memory(flags.Relayed)), lost: make(chan struct{}),
+		witness: witness, lost: make(chan struct{}),
 	}
 }
 

@@ -61,7 +61,7 @@ func (m Memory) Begin(folder string) error {
 // HasLoss says whether a container of the Pod has noted the loss.
 func (m Memory) HasLoss() bool { return exists(m.lossFile()) }
 
-// A Witness compares the database with the one from the start of the Pod.
+// A Witness compares the database with the one from the start of the Pod. The zero Witness sees no loss.
 type Witness struct {
 	folder string
 	memory Memory
