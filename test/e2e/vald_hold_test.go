@@ -94,7 +94,7 @@ func TestValdIndexSettings(t *testing.T) {
 	if lost := s.lost(); len(lost) != 10 {
 		t.Errorf("want to miss the 10 vectors of the restarted agent, but miss %v", lost)
 	}
-	s.matches(s.shown(unhealthy, "check", "vor/small"), `(?s)differs from the ValdRelease.*vald-agent-0.*vald-agent-1`)
+	s.matches(s.shown(unhealthy, "check", "vor/small"), `(?s)differs from the ValdRelease.*vald-agent-0.*vald-agent-1.*kubectl edit valdoperatorrelease small`)
 	s.kubectl("delete", "pvc,pod", "-l", "app=vald-agent", "--timeout="+patience.String())
 	s.waitServing()
 	s.waitRecords("4")

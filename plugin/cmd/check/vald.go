@@ -44,7 +44,7 @@ func (c *checker) vald(ctx context.Context, argument string) error {
 		return nil
 	}
 	agents := local.Agents(ctx, client)
-	c.agents(agents, local.Values.Index())
+	c.agents(agents, local.Values.Index(), finding.Facts{"name": v.Name(), "namespace": v.Namespace()})
 	switch lost, logErr := v.LostIndex(ctx, client, local, agents), valdprobe.UnreadLog(agents); {
 	case lost.Reason == finding.AgentLostIndex:
 		c.addf("Indexes", failed, "%s", lost.Message())
@@ -104,13 +104,13 @@ func (c *checker) metrics(ctx context.Context, namespace string) {
 	}
 }
 
-func (c *checker) agents(agents []valdprobe.Agent, wanted valdv1.Index) {
+func (c *checker) agents(agents []valdprobe.Agent, wanted valdv1.Index, release finding.Facts) {
 	const name = "Agents"
 	switch other, err := valdprobe.OtherIndex(agents, wanted), valdprobe.Unanswered(agents); {
 	case len(agents) == 0:
 		c.addf(name, failed, "no agent has a Pod")
 	case !other.None():
-		c.addf(name, failed, "%s", other.Message())
+		c.addf(name, failed, "%s", other.With(release).Message())
 	case valdprobe.IsSkipped(err):
 		c.addf(name, skipped, "%v", err)
 	case err != nil:

@@ -109,8 +109,8 @@ func OtherIndex(agents []Agent, wanted valdv1.Index) finding.Finding {
 // that a restart loses. Both can work without the permission to ask the agents, so an unknown index is only a warning.
 func (v Vald) RefuseOtherIndex(warnings io.Writer, agents []Agent, target string) error {
 	if other := OtherIndex(agents, v.Values.Index()); !other.None() {
-		return exit.Errorf(exit.Refused, "%s could lose the vectors at its next start, so nothing was written. %s",
-			target, other.Message())
+		return exit.Errorf(exit.Refused, "%s could lose the vectors at its next start, so nothing was written. %s "+
+			"To keep the vectors, restore the earlier settings before an agent restarts.", target, other.Text())
 	}
 	if len(agents) == 0 || slices.ContainsFunc(agents, func(agent Agent) bool { return agent.Index == nil }) {
 		fmt.Fprintf(warnings, "Warning: the loaded index of %s is unknown: %v. If it has other settings than the manifest, "+
