@@ -1,6 +1,8 @@
 package backup
 
 import (
+	"path"
+
 	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -10,9 +12,10 @@ import (
 
 // OriginOf returns the fingerprint of a source. Backups store it, so its computation must never change.
 func OriginOf(source chroma.BackupSource) arguments.Origin {
+	namespace, name := path.Split(source.Of)
 	return arguments.Origin{
-		Choice: protocol.Hash([]any{source.Of, source.Snapshot, source.Before, source.At}),
-		Secret: protocol.Hash(source.RepositorySecret.Name),
+		Choice: protocol.Hash([]any{name, source.Snapshot, source.Before, source.At}),
+		Place:  protocol.Hash([]any{namespace, source.RepositorySecret.Name}),
 	}
 }
 

@@ -7,8 +7,9 @@ const VariableOrigin = "CHROMA_ORIGIN"
 
 // An Origin identifies the spec.storage.source from which the data of an object descends. Zero: it has none.
 type Origin struct {
-	// Choice is a hash of the fields that choose the backup, and Secret a hash of the name of the repository's Secret.
-	Choice, Secret string
+	// Choice is a hash of the fields that choose the backup. Place is a hash of its namespace and of the repository's
+	// Secret: two spellings of these can mean the same backups.
+	Choice, Place string
 	// Unproven says that the object has the field, but may not have restored it. For example, its PVC had data.
 	Unproven bool
 }
@@ -18,7 +19,7 @@ const unprovenSuffix = "/unproven"
 // ParseOrigin reads what String has written.
 func ParseOrigin(text string) (o Origin) {
 	text, o.Unproven = strings.CutSuffix(text, unprovenSuffix)
-	o.Choice, o.Secret, _ = strings.Cut(text, "/")
+	o.Choice, o.Place, _ = strings.Cut(text, "/")
 	return o
 }
 
@@ -27,7 +28,7 @@ func (o Origin) String() string {
 	case o.Choice == "":
 		return ""
 	case o.Unproven:
-		return o.Choice + "/" + o.Secret + unprovenSuffix
+		return o.Choice + "/" + o.Place + unprovenSuffix
 	}
-	return o.Choice + "/" + o.Secret
+	return o.Choice + "/" + o.Place
 }

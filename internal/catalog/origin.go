@@ -14,7 +14,7 @@ const tagOrigin = "origin"
 
 // nextOrigin returns the origin of a new backup, given that of the previous one. It outlasts the removal of the field.
 func nextOrigin(o, previous arguments.Origin) arguments.Origin {
-	if o.Choice == "" || previous == (arguments.Origin{Choice: o.Choice, Secret: o.Secret}) {
+	if o.Choice == "" || previous == (arguments.Origin{Choice: o.Choice, Place: o.Place}) {
 		return previous
 	}
 	return o
@@ -42,7 +42,7 @@ func (c Catalog) ChooseDescendant(choice Choice, source arguments.Origin) (Backu
 	case own.origin.Choice == source.Choice && own.origin.Unproven:
 		cause = "its Chroma had that source, but may not have restored it"
 	case own.origin.Choice == source.Choice:
-		cause = "its source had another repositorySecret"
+		cause = "its source had another repositorySecret, or another namespace in the field of"
 	case slices.ContainsFunc(c.byName[own.Of], func(b Backup) bool { return b.origin.Choice == source.Choice }):
 		cause = "only other backups of this Chroma name that source"
 	default:

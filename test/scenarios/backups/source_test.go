@@ -33,7 +33,7 @@ func TestUsedSourceGivesWayToOwnBackups(t *testing.T) {
 	w := createWith(t, withSource(""), onCreate, &repository{lacksData: true, isNew: true})
 	w.wait()
 	w.expectInUse("True Restored", "Wrote bbbb")
-	if diff := cmp.Diff("68075bb85e5727c6/d6d13014ef18d450", w.origin()); diff != "" {
+	if diff := cmp.Diff("1ea1eb15311e2858/fcd4c13d3d70ca15", w.origin()); diff != "" {
 		t.Errorf("the fingerprint that stored backups have: -want, +got:\n%s", diff)
 	}
 
