@@ -5,6 +5,7 @@ package change
 import (
 	"bufio"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -167,6 +168,9 @@ func (o *Options) tell(action Action) {
 
 func (o *Options) say(text string) { _, _ = fmt.Fprintln(o.Streams.ErrOut, text) }
 
+// ErrDeclined is the answer No to a question.
+var ErrDeclined = errors.New("not confirmed: nothing was changed")
+
 // Confirm asks a question, unless --yes has answered it.
 func (o *Options) Confirm(ctx context.Context, question string) error {
 	if o.Yes {
@@ -194,7 +198,7 @@ func (o *Options) ask(ctx context.Context, question string) error {
 			return nil
 		}
 	}
-	return exit.Errorf(exit.Error, "not confirmed: nothing was changed")
+	return ErrDeclined
 }
 
 // Arguments that name an object to a command.

@@ -75,8 +75,8 @@ const (
 	Ended
 )
 
-// Stage of a command on a single node.
-func (i Intent) Stage(command string, v *live.View) Stage {
+// Stage of a command on a single node. at is the time that the command means now, and can be nil.
+func (i Intent) Stage(command string, at *metav1.Time, v *live.View) Stage {
 	last, isPending := v.Restore(), v.PendingRestore() != nil
 	switch {
 	case i.Command != command:
@@ -84,6 +84,8 @@ func (i Intent) Stage(command string, v *live.View) Stage {
 	case i.ID == v.NextRestoreID() && (isPending || isUnchangedSince(v, i.Time)):
 		return Chosen
 	case last == nil, last.ID != i.ID, isPending:
+		return NotBegun
+	case last.Phase == chroma.RestoreSucceeded && at != nil && at.After(last.Time.Time): // It undoes a later mistake.
 		return NotBegun
 	}
 	return i.stageOfAnswered(v, last)

@@ -2,6 +2,7 @@ package backup
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -92,7 +93,7 @@ func (r *replacement) decide(ctx context.Context) (change.Action, error) {
 	v, intent := r.view, replace.IntentOf(r.view)
 	action := change.Action{UID: v.Object.GetUID(), Write: r.run}
 	if r.replace {
-		switch stage := intent.Stage(r.command, v); stage {
+		switch stage := intent.Stage(r.command, r.request.At, v); stage {
 		case replace.PVCDeleted, replace.Ended:
 			return r.resume(intent, stage), nil
 		case replace.Chosen:
@@ -175,7 +176,11 @@ func (r *replacement) prepare(ctx context.Context) error {
 	if err := intent.Store(ctx, &r.Options, r.view.Object); err != nil || r.isSent {
 		return err
 	}
-	if err := replace.LastWritesOf(r.view).Save(ctx, &r.Options, r.view); err != nil {
+	err := replace.LastWritesOf(r.view).Save(ctx, &r.Options, r.view)
+	if errors.Is(err, change.ErrDeclined) && ctx.Err() == nil { // The next run must choose again.
+		return errors.Join(err, replace.Intent{}.Store(ctx, &r.Options, r.view.Object))
+	}
+	if err != nil {
 		return err
 	}
 	return r.checkStillListed(ctx, r.view, r.request, false)
