@@ -325,6 +325,6 @@ func TestWayBackRestoresWithOldImage(t *testing.T) {
 	skip.Slow(t)
 	for _, command := range []string{"check", "plan", "apply --check-registry=false --dry-run client"} {
 		got := fixture.Run(t, fixture.Serve(t, fixture.Load(t, "backup")...), "", strings.Fields("upgrade "+command+" demo --image 1.5.10")...)
-		containing(t, got.Shown, "kubectl chroma restore ID --of demo --name demo-restored --image docker.io/chromadb/chroma:1.5.9 -n default")
+		containing(t, got.Shown, "set spec.image to", "kubectl chroma restore ID --into demo --replace -n default")
 	}
 }

@@ -96,8 +96,8 @@ func wayBack(v *live.View, back change.Verdict) string {
 	if back.Allowed || v.Chroma.Spec.Backup == nil {
 		return textOf(back)
 	}
-	return fmt.Sprintf("%s\nTo restore a backup from before the upgrade: kubectl chroma restore ID --of %[2]s --name %[2]s-restored --image %s -n %s",
-		textOf(back), v.Name(), back.Image, v.Namespace())
+	return fmt.Sprintf("%s\nTo restore a backup from before the upgrade, set spec.image to %s, and run: "+
+		"kubectl chroma restore ID --into %s --replace -n %s", textOf(back), back.Image, v.Name(), v.Namespace())
 }
 
 // textOf a way back: its risk, and the command that allows it.
