@@ -81,6 +81,8 @@ var adviceTable = []struct {
 		{reasons: reasons{finding.StorageNotShrunk}, provoke: setSpec(`storage: {size: 512Mi}`)},
 		{reasons: reasons{finding.StorageNotGrown}, provoke: setSpec(`storage: {size: 20Gi}`)},
 		{reasons: reasons{finding.NameConflict}, provoke: inTurn(deleteChroma, runKubectl("label pvc demo-1 "+chroma.LabelChroma+"- "+chroma.LabelManagedBy+"-"), applyAgain)},
+		{reasons: reasons{finding.DataMissing}, variant: "AfterEmptyStart", outside: "Only the user knows when the data was lost, so the command lists the backups."},
+		{reasons: reasons{finding.DatabaseDamaged}, variant: "WithoutBackup", outside: "Only the application has the unreadable records. The commands rescue the others."},
 		{reasons: reasons{finding.WithoutWAL, finding.BackupNeedsDisk}, outside: "The storage must offer a local or block disk instead of a network file system."},
 		{reasons: reasons{finding.HistoryShortened}, outside: "The storage must enlarge the disk, and only time brings the history back."},
 		{reasons: reasons{finding.Unschedulable}, outside: "The zone of the disk needs a Node. For a disk that is gone, TestDisasterOfNode runs the later command."},
