@@ -15,6 +15,7 @@ import (
 	"regexp"
 	"strconv"
 
+	"github.com/function-chroma/function-chroma/agent/provision"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/token"
 )
@@ -34,7 +35,10 @@ func newProxy(server *url.URL, tokens *Tokens, find func(token.Scope) FindOwners
 		}
 		Refuse(response, http.StatusBadGateway, "The Chroma server does not answer. It may be starting.")
 	}
-	p := proxy{forward: NewForwarder(server, NewTransport(&net.Dialer{}), failed, authorization, v1alpha1.TokenHeader), owners: newOwners(), find: find}
+	p := proxy{
+		forward: NewForwarder(server, NewTransport(&net.Dialer{}), failed, authorization, v1alpha1.TokenHeader),
+		owners:  newOwners(), find: find, tokens: tokens, provisioner: provision.New(server, NewTransport(&net.Dialer{})),
+	}
 	return gate{tokens: tokens, observers: observers, authenticated: p.serve, anonymous: p.forward}
 }
 
@@ -42,14 +46,22 @@ type proxy struct {
 	forward *httputil.ReverseProxy
 	owners  *owners
 	// find returns how to find the owner of a collection that a request expects in a database.
-	find func(expected token.Scope) FindOwners
+	find        func(expected token.Scope) FindOwners
+	tokens      *Tokens
+	provisioner *provision.Provisioner
 }
 
 // serve a client with a valid token.
 func (p proxy) serve(response http.ResponseWriter, request *http.Request, client token.Client, called call) {
-	switch permission, message := permit(client, called); {
-	case permission == forbidden:
+	permission, message := permit(client, called)
+	if permission == forbidden {
 		Refuse(response, http.StatusForbidden, message)
+		return
+	}
+	if !p.provisionFor(response, request, client, called) {
+		return
+	}
+	switch {
 	case permission == allowedIfOwned:
 		p.serveIfOwned(response, request, client, called)
 	case permission == allowedForOwnDatabase:

@@ -63,6 +63,8 @@ type tokenSet struct {
 	derived map[hash]bool
 	// limited has each token in the Secret of limited tokens, also of an entry that is not accepted.
 	limited map[hash]bool
+	// declared are the tenants and the databases of the limited tokens that can write.
+	declared map[token.Scope]bool
 	// delayed tokens were limited, and open the whole server only from a later time.
 	delayed  map[hash]time.Time
 	problems []string
@@ -87,7 +89,10 @@ func (t tokenSet) delaysAfter(earlier tokenSet, now time.Time) map[hash]time.Tim
 }
 
 func newTokenSet(clients []token.Client) tokenSet {
-	set := tokenSet{clients: make(map[hash]token.Client, len(clients)), derived: map[hash]bool{}, limited: map[hash]bool{}}
+	set := tokenSet{
+		clients: make(map[hash]token.Client, len(clients)), derived: map[hash]bool{}, limited: map[hash]bool{},
+		declared: map[token.Scope]bool{},
+	}
 	for _, client := range clients {
 		if client.InLimitedSecret {
 			set.limited[hashOf(client.Token)] = true
@@ -99,6 +104,8 @@ func newTokenSet(clients []token.Client) tokenSet {
 		set.clients[hashOf(client.Token)] = client
 		if !client.Limited() {
 			set.derived[hashOf(history.Token(client.Token))] = true
+		} else if !client.ReadOnly {
+			set.declared[token.Scope{Tenant: client.Tenant}], set.declared[client.Home()] = true, true
 		}
 	}
 	return set

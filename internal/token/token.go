@@ -19,6 +19,9 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
 
+// HeaderRestore marks the requests of a restore. Meanwhile, the proxy creates no tenant and no database for a token.
+const HeaderRestore = "X-Chroma-Restore"
+
 // A Scope is the data that a token opens. The zero value is the whole server. Without a database, it is all databases of the tenant.
 type Scope struct {
 	Tenant, Database string
@@ -30,6 +33,11 @@ func (s Scope) Limited() bool { return s != Scope{} }
 // Contains says whether another scope is a part of this one, or the same.
 func (s Scope) Contains(other Scope) bool {
 	return !s.Limited() || s.Tenant == other.Tenant && (s.Database == "" || s.Database == other.Database)
+}
+
+// Home is the database with which a client starts. Chroma's clients have the same defaults.
+func (s Scope) Home() Scope {
+	return Scope{Tenant: cmp.Or(s.Tenant, "default_tenant"), Database: cmp.Or(s.Database, "default_database")}
 }
 
 // String is a part of a sentence.

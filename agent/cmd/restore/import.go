@@ -81,7 +81,7 @@ func (i Import) run(ctx context.Context, out io.Writer) (_ string, err error) {
 		defer vald.Close()
 		vald.InUse, to = i.OnlyMissing || i.Overwrite, vald
 	case i.Chroma.Server != "" || !i.Plan:
-		var config chromaapi.Config
+		config := chromaapi.Config{Restores: true}
 		if i.Created != nil {
 			config.Tenants = func(ctx context.Context) ([]string, error) { return sysdb.Tenants(ctx, i.Postgres) }
 		}

@@ -18,6 +18,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/retry"
+	"github.com/function-chroma/function-chroma/internal/token"
 	"github.com/function-chroma/function-chroma/internal/transfer"
 )
 
@@ -153,6 +154,9 @@ func (s *Server) send(ctx context.Context, r request) ([]byte, error) {
 		return nil, fmt.Errorf("cannot create a request: %w", err)
 	}
 	out.Header.Set("Content-Type", "application/json")
+	if s.config.Restores {
+		out.Header.Set(token.HeaderRestore, "true")
+	}
 	if s.config.Token != "" { // A proxy of the user's can expect either header.
 		out.Header.Set(v1alpha1.TokenHeader, s.config.Token)
 		out.Header.Set("Authorization", "Bearer "+s.config.Token)

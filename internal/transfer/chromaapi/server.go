@@ -21,6 +21,8 @@ type Config struct {
 	// URL is the part before /api/v2.
 	URL   string
 	Token string
+	// Restores marks the requests as those of a restore.
+	Restores bool
 	// Transport can be nil.
 	Transport http.RoundTripper
 	// Tenants lists all tenants, which the API cannot. Nil: only that of the token is read, unless others are chosen.

@@ -2,7 +2,6 @@ package token
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"crypto/x509"
 	"encoding/pem"
@@ -37,11 +36,6 @@ const (
 	// annotationClient names the client. A name of a client can be too long for a label.
 	annotationClient = chroma.Group + "/client"
 )
-
-// home is the database with which a client starts. Chroma's clients have the same defaults.
-func home(scope token.Scope) token.Scope {
-	return token.Scope{Tenant: cmp.Or(scope.Tenant, "default_tenant"), Database: cmp.Or(scope.Database, "default_database")}
-}
 
 // An application gets all that it needs to connect in one Secret.
 type application struct {
@@ -96,7 +90,7 @@ func (a application) holder(secret *corev1.Secret) (string, error) {
 
 // edit of the Secret for a client. Keys that the user has added stay.
 func (a application) edit(secret *corev1.Secret, client token.Client) edit {
-	start := home(client.Scope)
+	start := client.Home()
 	data := map[string][]byte{
 		keyHost: []byte(chroma.ServiceName(a.view.Name()) + "." + a.view.Namespace() + ".svc"), keyPort: []byte(strconv.Itoa(workload.Port)),
 		keySSL: []byte(strconv.FormatBool(a.access.TLS)), keyTenant: []byte(start.Tenant), keyDatabase: []byte(start.Database),

@@ -29,7 +29,7 @@ func (k keyring) missing(ctx context.Context, scope token.Scope) ([]parent, erro
 		return nil, k.needsAdministrator()
 	}
 	tenant := parent{kind: "tenant", name: scope.Tenant, listPath: "/tenants"}
-	all := []parent{tenant, {kind: "database", name: home(scope).Database, listPath: tenant.path() + "/databases"}}
+	all := []parent{tenant, {kind: "database", name: scope.Home().Database, listPath: tenant.path() + "/databases"}}
 	for i, one := range all {
 		switch err := k.call(ctx, k.view.Pod, administrator.Token, http.MethodGet, one.path(), nil); statusOf(err) {
 		case http.StatusOK:
