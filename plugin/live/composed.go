@@ -1,6 +1,7 @@
 package live
 
 import (
+	"cmp"
 	"context"
 	"sync"
 
@@ -18,7 +19,7 @@ import (
 const (
 	// AnnotationRole of a composed object.
 	AnnotationRole = "crossplane.io/composition-resource-name"
-	// labelComposite of Crossplane is on all composed objects.
+	// labelComposite of Crossplane is on all composed objects. It has the name of the outermost composite.
 	labelComposite = "crossplane.io/composite"
 	// few objects of one kind are read one by one, because a narrow role may allow get and not list.
 	few = 3
@@ -46,7 +47,7 @@ func (v *View) readComposed(ctx context.Context, client *cluster.Client, kind sc
 		group.Wait()
 		return
 	}
-	selector := labelComposite + "=" + v.XR.GetName()
+	selector := labelComposite + "=" + cmp.Or(v.XR.GetLabels()[labelComposite], v.XR.GetName())
 	if v.failed() {
 		selector = "" // A replaced object has no labels of Crossplane.
 	}
