@@ -29,6 +29,16 @@ data:
     local isClaim = (obj.spec or {}).resourceRef ~= nil
     if server.type == nil or (not isClaim and status.observedGeneration ~= obj.metadata.generation) then return unreconciled end
 
+    -- A forgotten Secret does not come by itself.
+    local secrets = {AccessNeedsSecrets = true, BackupNeedsSecret = true, GatewayNeedsSecret = true}
+    for _, c in ipairs({server, backup, gateway}) do
+      if secrets[c.reason or ""] then return because("Degraded", c) end
+    end
+    -- The result of an erasure counts until you remove its request.
+    local compacted = {}
+    if ((obj.metadata.annotations or {})["chroma.chromadotnet.org/compact"] or "") ~= "" then compacted = condition("Compacted") end
+    if compacted.status == "False" then return because("Degraded", compacted) end
+
     local restore = condition("DataRestored")
     if restore.reason == "RestoreBlocked" or restore.reason == "RestoreIncomplete" or restore.reason == "DataMissing" then
       return because("Degraded", restore)
@@ -54,6 +64,7 @@ data:
     if continuous.status == "False" then return because("Degraded", continuous) end
     if gateway.status == "False" then return because("Degraded", gateway) end
     if gateway.reason == "GatewayStarting" or gateway.reason == "GatewayBudgetPending" then return because("Progressing", gateway) end
+    if compacted.reason == "CompactPending" and status.phase == "Ready" then return because("Progressing", compacted) end
     -- Some versions are never checked, so this must not fail a sync.
     if data.reason == "NotChecked" then return because("Healthy", data) end
     -- A hibernated Chroma is healthy too: Suspended would hold back the next sync wave.
@@ -83,6 +94,7 @@ data:
     if restore.reason == "RestoreBlocked" or restore.reason == "RestoreIncomplete" then
       return because("Degraded", restore)
     end
+    if condition("BackupReady").reason == "BackupNeedsSecret" then return because("Degraded", condition("BackupReady")) end
     -- The phases after an unfinished one keep their old conditions.
     for _, kind in ipairs({"WaitingClusterCreate", "WaitingCreateVrs", "Completed"}) do
       local phase = condition(kind)

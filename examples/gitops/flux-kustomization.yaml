@@ -1,4 +1,4 @@
-# Health checks for Flux. Copy wait, timeout and healthCheckExprs into the Kustomization that has your Chromas: see docs/gitops.md.
+# Health checks for Flux. Copy retryInterval, wait, timeout and healthCheckExprs into the Kustomization that has your Chromas: see docs/gitops.md.
 apiVersion: kustomize.toolkit.fluxcd.io/v1
 kind: Kustomization
 metadata:
@@ -6,6 +6,8 @@ metadata:
   namespace: flux-system
 spec:
   interval: 10m
+  # A failed check is repeated soon, because a Secret can follow a moment after its Chroma.
+  retryInterval: 30s
   path: ./chromas
   prune: true
   sourceRef: {kind: GitRepository, name: flux-system}
@@ -21,6 +23,9 @@ spec:
       metadata.?annotations[?'crossplane.io/paused'].orValue('') == 'true' ||
       !status.?conditions.orValue([]).exists(c, c.type == 'Synced' && c.?observedGeneration.orValue(0) == metadata.generation)
     failed: &failed |
+      status.conditions.exists(c, c.reason in ['AccessNeedsSecrets', 'BackupNeedsSecret', 'GatewayNeedsSecret']) ||
+      metadata.?annotations[?'chroma.chromadotnet.org/compact'].orValue('') != '' &&
+        status.conditions.exists(c, c.type == 'Compacted' && c.status == 'False') ||
       status.conditions.exists(c, c.type == 'DataRestored' && c.reason in ['RestoreBlocked', 'RestoreIncomplete', 'DataMissing']) ||
       status.?phase.orValue('') == 'Failed' ||
       status.conditions.exists(c,
@@ -36,6 +41,7 @@ spec:
     current: &current |
       !status.conditions.exists(c, c.type == 'DataRestored' && c.status == 'False') &&
       status.?phase.orValue('') in ['Ready', 'Hibernated'] &&
+      !(status.phase == 'Ready' && status.conditions.exists(c, c.reason == 'CompactPending')) &&
       !status.conditions.exists(c, c.type == 'GatewayReady' && c.reason in ['GatewayStarting', 'GatewayBudgetPending']) &&
       status.conditions.exists(c, c.type == 'UpgradeBlocked' && !(c.reason in ['Observing', 'PVCReplacing', 'VersionRecordPending', 'WaitingForChecks']))
   # Only for the claim variant.
@@ -49,6 +55,7 @@ spec:
     inProgress: *unreconciled
     # The phases after the current one keep their old conditions.
     failed: |
+      status.conditions.exists(c, c.reason == 'BackupNeedsSecret') ||
       status.conditions.exists(c, c.type == 'DataRestored' && c.reason in ['RestoreBlocked', 'RestoreIncomplete']) ||
       status.conditions.exists(c, c.status == 'False' && (
         c.type in ['Synced', 'WaitingClusterCreate'] ||

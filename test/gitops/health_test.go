@@ -154,6 +154,63 @@ func TestDelayedStepsDegradeChroma(t *testing.T) {
 	}
 }
 
+// withCondition returns the objects of a state, in which one condition is replaced.
+func withCondition(t *testing.T, state, kind, status string, reason finding.Reason) []*unstructured.Unstructured {
+	t.Helper()
+	objects := fixture.Load(t, state)
+	for _, object := range objects {
+		conditions, _, _ := unstructured.NestedSlice(object.Object, "status", "conditions")
+		conditions = slices.DeleteFunc(conditions, func(c any) bool { return c.(map[string]any)["type"] == kind })
+		conditions = append(conditions, map[string]any{"type": kind, "status": status, "reason": string(reason)})
+		must(t, unstructured.SetNestedSlice(object.Object, conditions, "status", "conditions"))
+	}
+	return objects
+}
+
+// While Flux waits for an object, it applies no commit that brings the Secret.
+func TestMissingSecretFailsBeforeServerStarts(t *testing.T) {
+	with := newTools(t)
+	for _, tc := range []struct {
+		state, kind string
+		reason      finding.Reason
+	}{
+		{"pvc-pending", "ServerReady", finding.AccessNeedsSecrets},
+		{"pvc-pending", "BackupReady", finding.BackupNeedsSecret},
+		{"pvc-pending", "GatewayReady", finding.GatewayNeedsSecret},
+		{"distributed-migrating", "ServerReady", finding.AccessNeedsSecrets},
+		{"vald-waiting", "BackupReady", finding.BackupNeedsSecret},
+	} {
+		got := with.judge(t, withCondition(t, tc.state, tc.kind, "False", tc.reason), "demo")
+		if diff := gocmp.Diff(both(degraded, string(tc.reason)), got); diff != "" {
+			t.Errorf("%s: -want, +got:\n%s", tc.state, diff)
+		}
+	}
+}
+
+func TestErasureCountsWhileRequested(t *testing.T) {
+	with := newTools(t)
+	for _, tc := range []struct {
+		state, request, status string
+		reason                 finding.Reason
+		want                   verdict
+	}{
+		{"ready", "now!", "False", finding.CompactInvalid, both(degraded, "CompactInvalid")},
+		{"ready", "1", "False", finding.CompactFailed, both(degraded, "CompactFailed")},
+		{"ready", "", "False", finding.CompactUnsupported, both(healthy, "PodReady")},
+		{"ready", "1", "Unknown", finding.CompactPending, both(progressing, "CompactPending")},
+		{"hibernated", "1", "Unknown", finding.CompactPending, both(healthy, "Hibernated")},
+		{"ready", "1", "True", finding.CompactErased, both(healthy, "PodReady")},
+	} {
+		objects := withCondition(t, tc.state, "Compacted", tc.status, tc.reason)
+		for _, object := range objects {
+			object.SetAnnotations(map[string]string{chroma.AnnotationCompact: tc.request})
+		}
+		if diff := gocmp.Diff(tc.want, with.judge(t, objects, "demo")); diff != "" {
+			t.Errorf("%s with %s: -want, +got:\n%s", tc.state, tc.reason, diff)
+		}
+	}
+}
+
 func TestUnfinishedRestoreIsNotHealthy(t *testing.T) {
 	with, open := newTools(t), map[finding.Level]health{finding.Waiting: progressing, finding.Problem: degraded}
 	for _, state := range []string{"ready", "vald-completed"} {
