@@ -183,7 +183,7 @@ fuzz: ## Fuzz each parser for FUZZTIME (10s), and print an input that fails.
 	done
 
 .PHONY: render-test
-render-test: $(BIN)/crossplane $(BIN)/crossplane-core $(BIN)/function ## Render the examples with the real Crossplane. UPDATE=1 rewrites the golden files.
+render-test: $(addprefix $(BIN)/,crossplane crossplane-core function kubectl-chroma) ## Render the examples with the real Crossplane. UPDATE=1 rewrites the golden files.
 	CROSSPLANE_CLI=$(BIN)/crossplane CROSSPLANE_CORE=$(BIN)/crossplane-core FUNCTION=$(BIN)/function \
 	  CROSSPLANE_CRDS=$(call module,test/support/tools,github.com/crossplane/crossplane/v2)/cluster/crds \
 	  PROVIDER_KUBERNETES_CRDS=$(call module,test/support/tools/provider-kubernetes,github.com/crossplane-contrib/provider-kubernetes)/package/crds \

@@ -1,64 +1,78 @@
 #!/usr/bin/env bash
-# check-chroma.sh FOLDER: renders, validates and lints each Chroma and ValdOperatorRelease in FOLDER, one in each file.
-# Set CHROMA_COMMIT to the commit that you have installed. The script needs Go and git, and builds the function and Crossplane.
-# The first run takes some minutes. Later ones take seconds if you keep ~/.cache/go-build, ~/go/pkg/mod and .chroma.
+# check-chroma.sh FOLDER [FLAG...]: lints each Chroma and ValdOperatorRelease in FOLDER. It then lets Crossplane's CLI print and
+# validate the objects that they have when they are ready. The flags are those of kubectl chroma lint, like -R and --input.
+#
+# With Docker, set CHROMA_FUNCTION to the package of the function that you have installed. The script then builds nothing,
+# and needs crossplane and kubectl-chroma.
+#
+# Without Docker, set CHROMA_COMMIT to the commit that you have installed. The script then needs Go and git. Its first run
+# builds for some minutes. Later runs take seconds if you keep the folder .chroma. CHROMA_BIN names a folder that has the
+# built programs already: crossplane, crossplane-core, function and kubectl-chroma.
 set -euo pipefail
 
-commit=${CHROMA_COMMIT:-main}
-sources=${CHROMA_SOURCES:-$PWD/.chroma/$commit}
-bin=$sources/.cache/bin
 work=$(mktemp -d)
-trap 'kill $(jobs -p) 2>/dev/null; rm -rf "$work"' EXIT
+function_pid=''
+trap '[ -z "$function_pid" ] || kill "$function_pid"; rm -rf "$work"' EXIT
 
-if [ ! -d "$sources" ]; then
-  git clone --quiet --filter=blob:none https://github.com/function-chroma/function-chroma "$sources"
-  git -C "$sources" checkout --quiet "$commit"
+build() {
+  local sources=${CHROMA_SOURCES:-$PWD/.chroma/${CHROMA_COMMIT:-main}}
+  if [ ! -d "$sources" ]; then
+    git clone --quiet --filter=blob:none https://github.com/function-chroma/function-chroma "$sources"
+    git -C "$sources" checkout --quiet "${CHROMA_COMMIT:-main}"
+  fi
+  CHROMA_BIN=$(cd "$sources" && pwd)/.cache/bin
+  "$sources/test/support/tools/build.sh" "$CHROMA_BIN" crossplane crossplane-core
+  go -C "$sources" build -o "$CHROMA_BIN/function" ./function
+  go -C "$sources" build -o "$CHROMA_BIN/kubectl-chroma" ./plugin
+}
+
+# start_function runs the function as a process, and tells Crossplane to call it instead of a container.
+start_function() {
+  local address=''
+  "$CHROMA_BIN/function" --insecure --address "127.0.0.1:${FUNCTION_PORT:-0}" --metrics-address '' 2>"$work/function.log" &
+  function_pid=$!
+  until [ -n "$address" ]; do
+    sleep 0.1
+    kill -0 "$function_pid" 2>/dev/null || { function_pid=''; cat "$work/function.log" >&2; exit 1; }
+    address=$(sed -n '/"Serving"/s/.*"address":"\([^"]*\)".*/\1/p' "$work/function.log")
+  done
+  flags=(
+    --crossplane-binary "$CHROMA_BIN/crossplane-core"
+    --function-annotations render.crossplane.io/runtime=Development
+    --function-annotations "render.crossplane.io/runtime-development-target=$address"
+  )
+}
+
+flags=()
+if [ -z "${CHROMA_FUNCTION:-}" ]; then
+  [ -n "${CHROMA_BIN:-}" ] || build
+  PATH=$CHROMA_BIN:$PATH
+  start_function
 fi
-(
-  cd "$sources"
-  test/support/tools/build.sh "$bin" crossplane crossplane-core
-  go build -o "$bin/function" ./function
-  go build -o "$bin/kubectl-chroma" ./plugin
-)
 
-# Crossplane calls this local function instead of starting a container.
-port=${FUNCTION_PORT:-9443}
-"$bin/function" --insecure --address "127.0.0.1:$port" --metrics-address '' --checks Disabled 2>"$work/function.log" &
-for _ in {1..50}; do grep -q '"Serving"' "$work/function.log" && break || sleep 0.1; done
-cat >"$work/functions.yaml" <<YAML
+cat >"$work/function.yaml" <<YAML
 apiVersion: pkg.crossplane.io/v1
 kind: Function
-metadata:
-  name: function-chroma
-  annotations:
-    render.crossplane.io/runtime: Development
-    render.crossplane.io/runtime-development-target: 127.0.0.1:$port
+metadata: {name: function-chroma}
+spec: {package: "${CHROMA_FUNCTION:-}"}
 YAML
-
-# The definitions for the validation: those of this project and of the provider.
-mkdir "$work/extensions"
-for kind in chroma vald; do cp "$sources/apis/$kind/definition.yaml" "$work/extensions/$kind.yaml"; done
-cat >"$work/extensions/provider.yaml" <<YAML
+# The validation needs the definitions of the provider.
+cat >"$work/provider.yaml" <<YAML
 apiVersion: pkg.crossplane.io/v1
 kind: Provider
-metadata:
-  name: provider-kubernetes
-spec:
-  package: xpkg.crossplane.io/crossplane-contrib/provider-kubernetes:v1.3.1
+metadata: {name: provider-kubernetes}
+spec: {package: "xpkg.crossplane.io/crossplane-contrib/provider-kubernetes:v1.3.1"}
 YAML
 
-failed=0
-for file in "$1"/*.yaml; do
-  case $(sed -n 's/^kind: *//p' "$file") in
-    Chroma) api=$sources/apis/chroma ;;
-    ValdOperatorRelease) api=$sources/apis/vald ;;
-    *) continue ;;
-  esac
-  echo "== $file"
-  "$bin/crossplane" composition render "$file" "$api/composition.yaml" "$work/functions.yaml" \
-    --crossplane-binary "$bin/crossplane-core" --xrd "$api/definition.yaml" --include-full-xr >"$work/rendered.yaml" &&
-    cat "$work/rendered.yaml" &&
-    "$bin/crossplane" resource validate "$work/extensions" "$work/rendered.yaml" --cache-dir "$PWD/.chroma/cache" &&
-    "$bin/kubectl-chroma" lint -f "$file" || failed=1
-done
-exit $failed
+# Standard output gets only the objects.
+kubectl-chroma lint "$@" >&2
+kubectl-chroma render "$@" --for-crossplane "$work/cases" >"$work/folders"
+while IFS= read -r folder; do
+  echo "== ${folder##*/}" >&2
+  crossplane composition render "$folder/xr.yaml" "$folder/composition.yaml" "$work/function.yaml" \
+    --xrd "$folder/definition.yaml" --observed-resources "$folder/observed.yaml" --required-resources "$folder/required.yaml" \
+    --include-full-xr ${flags[@]+"${flags[@]}"} >"$work/rendered.yaml" </dev/null
+  cat "$work/rendered.yaml"
+  crossplane resource validate "$folder/definition.yaml,$work/provider.yaml" "$work/rendered.yaml" \
+    --cache-dir "$PWD/.chroma/cache" --skip-success-results >&2 </dev/null
+done <"$work/folders"

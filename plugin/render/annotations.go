@@ -46,9 +46,9 @@ func formOf(key string) valueForm {
 	return valueForm{}
 }
 
-// ignoredAnnotations of a Chroma are those of our group with a name or a value that the function never reads.
-// A ValdOperatorRelease shares only the annotation restore.
-func ignoredAnnotations(object manifest.Object) []manifest.Problem {
+// problemsOfAnnotations are those of our group with a name or a value that the function never reads,
+// and permissions without an end. A ValdOperatorRelease shares only the annotation restore.
+func problemsOfAnnotations(object manifest.Object) []manifest.Problem {
 	isChroma := object.GroupVersionKind().Group == chroma.Group
 	if !isChroma && object.GroupVersionKind() != valdv1.GroupVersionKind() {
 		return nil
@@ -67,6 +67,8 @@ func ignoredAnnotations(object manifest.Object) []manifest.Problem {
 			message = "this annotation has no effect on a Chroma: correct its name, or remove it"
 		case form.pattern != nil && value != "" && !form.pattern.MatchString(value):
 			message = fmt.Sprintf("the value %q has no effect: %s", manifest.MaskValue(value), form.fix)
+		case form.pattern == permissionValue && value == chroma.AnnotationTrue:
+			message = "this permission never expires, so it also allows a later mistake. Remove it when the change is done"
 		default:
 			continue
 		}

@@ -17,14 +17,15 @@ func annotated(file, annotations string) string {
 	return strings.Replace(file, "{name: demo}", "{name: demo, annotations: {"+annotations+"}}", 1)
 }
 
-func TestLintWarnsOfIgnoredAnnotations(t *testing.T) {
+func TestLintWarnsOfIgnoredAndLastingAnnotations(t *testing.T) {
 	const ours = chroma.Group + "/"
 	cases := []struct {
 		key, value string
-		ignored    bool
+		warns      bool
 	}{
 		{ours + "allow-downgrade", "True", true},
-		{ours + "allow-downgrade", "true", false},
+		{ours + "allow-downgrade", "true", true},
+		{ours + "allow-product-change", "true", true},
 		{ours + "allow-downgrades", "true", true},
 		{ours + "data-version", "1.5.9", true},
 		{ours + "allow-product-change", "false", false},
@@ -47,7 +48,7 @@ func TestLintWarnsOfIgnoredAnnotations(t *testing.T) {
 	for i, tc := range cases {
 		name := fmt.Sprintf("c%d", i)
 		file.WriteString("---\n" + strings.Replace(annotated(chromaWith("hibernate: false"), fmt.Sprintf("%s: %q", tc.key, tc.value)), "demo", name, 1))
-		if tc.ignored {
+		if tc.warns {
 			want = append(want, fmt.Sprintf("%s Chroma default/%s metadata.annotations[%s]", v1.LevelWarning, name, tc.key))
 		}
 	}
@@ -72,7 +73,7 @@ func TestLintKnowsDocumentedAnnotations(t *testing.T) {
 		t.Fatal("docs/annotations.md has no annotations of a Chroma")
 	}
 	for _, key := range keys {
-		if problems := ignoredAnnotations(sceneOf(t, annotated(chromaWith("hibernate: false"), key+": ''")).composites[0]); len(problems) > 0 {
+		if problems := problemsOfAnnotations(sceneOf(t, annotated(chromaWith("hibernate: false"), key+": ''")).composites[0]); len(problems) > 0 {
 			t.Errorf("add %s to UserAnnotations in apis/chroma/v1alpha1/metadata.go: %v", key, problems)
 		}
 	}

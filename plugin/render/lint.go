@@ -93,7 +93,7 @@ func (s *scene) predict(ctx context.Context, function *runner.Function, object m
 }
 
 func (s *scene) predictBySimulation(object manifest.Object) (prediction, error) {
-	run, err := s.prepare([]manifest.Object{object}, false)
+	run, err := s.prepare([]manifest.Object{object}, Details{})
 	if err == nil {
 		err = run.Run()
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/manifest"
 	"github.com/function-chroma/function-chroma/plugin/preview"
 	"github.com/function-chroma/function-chroma/plugin/preview/trace"
+	"github.com/function-chroma/function-chroma/plugin/render/crossplane"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
@@ -28,6 +29,7 @@ type outcome struct {
 	// composed by the function, and created from these by provider-kubernetes, as in a file.
 	composed, created []*unstructured.Unstructured
 	steps             []v1.PlanStep
+	cases             []crossplane.Case
 	// refused and unhealthy composites.
 	refused, unhealthy []error
 }

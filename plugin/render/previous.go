@@ -173,7 +173,7 @@ func (c ValdChange) Simulate(withPermissions bool) ([]reconcile.Condition, error
 	c = c.scene.changeTo(c.Object) // The ids must not reach the caller's object.
 	assumeClusterIDs(first.Unstructured, c.Unstructured)
 	// Only a simulation with steps has the managed fields that remove a value from a ValdRelease.
-	run, err := earlier.prepare([]manifest.Object{first}, true)
+	run, err := earlier.prepare([]manifest.Object{first}, Details{Steps: true})
 	if err == nil {
 		err = runWithProviderConfigs(run)
 	}

@@ -6,12 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"time"
 
 	yaml "go.yaml.in/yaml/v2"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/function-chroma/function-chroma/internal/exit"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
+	"github.com/function-chroma/function-chroma/plugin/render/crossplane"
 )
 
 // A Result is what the function has composed.
@@ -19,12 +21,22 @@ type Result struct {
 	Objects []*unstructured.Unstructured
 	// Traces has the steps of each simulation.
 	Traces [][]v1.PlanStep
+	// Cases are for Crossplane's CLI.
+	Cases []crossplane.Case
 	// Verdict says why a composite would not become ready.
 	Verdict error
 }
 
+// Details that a result has beside the objects. They need a slower simulation.
+type Details struct {
+	// Steps of each simulation.
+	Steps bool
+	// CasesAt is the time at which Crossplane's CLI renders the cases. Zero: the result has no cases.
+	CasesAt time.Time
+}
+
 // Run simulates the files until nothing changes any more.
-func Run(ctx context.Context, files Files, withSteps bool, warnings io.Writer) (Result, error) {
+func Run(ctx context.Context, files Files, with Details, warnings io.Writer) (Result, error) {
 	if len(files.observed) > 0 {
 		_, _ = fmt.Fprintln(warnings, "warning: --observed is deprecated. Use --required with the output of kubectl get -o yaml --show-managed-fields.")
 	}
@@ -35,13 +47,13 @@ func Run(ctx context.Context, files Files, withSteps bool, warnings io.Writer) (
 	if err := s.validate(warnings); err != nil { //nolint:contextcheck // Validator.Validate is a released name without a context. Its rules have a cost limit.
 		return Result{}, err
 	}
-	outcomes, err := s.render(ctx, withSteps)
+	outcomes, err := s.render(ctx, with)
 	if err != nil {
 		return Result{}, err
 	}
 	result := Result{Objects: objectsOf(outcomes), Verdict: verdictOf(outcomes)}
 	for _, one := range outcomes {
-		result.Traces = append(result.Traces, one.steps)
+		result.Traces, result.Cases = append(result.Traces, one.steps), append(result.Cases, one.cases...)
 	}
 	return result, nil
 }

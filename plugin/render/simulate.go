@@ -5,9 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"runtime"
 	"slices"
 	"strings"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -18,17 +20,22 @@ import (
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
 	"github.com/function-chroma/function-chroma/plugin/preview"
+	"github.com/function-chroma/function-chroma/plugin/render/crossplane"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
 // maxSimulations at the same time. Each needs up to 20 MB.
 const maxSimulations = 4
 
+// settlingTime is longer than a simulation takes. Crossplane's CLI runs the function with the real clock, for which the
+// objects must be neither overdue nor from the future.
+const settlingTime = 15 * time.Minute
+
 var errInterrupted = errors.New("interrupted")
 
 // render each composite in a cluster of its own, so that the time grows linearly. Composites that affect each other share a cluster.
-func (s *scene) render(ctx context.Context, withSteps bool) ([]*outcome, error) {
-	outcomes, err := s.simulateEach(ctx, s.groupsOf(s.composites, func(o manifest.Object) bool { return s.shared(namespaceOf(o.Unstructured)) }), withSteps)
+func (s *scene) render(ctx context.Context, details Details) ([]*outcome, error) {
+	outcomes, err := s.simulateEach(ctx, s.groupsOf(s.composites, func(o manifest.Object) bool { return s.shared(namespaceOf(o.Unstructured)) }), details)
 	if err != nil {
 		return nil, err
 	}
@@ -47,7 +54,7 @@ func (s *scene) render(ctx context.Context, withSteps bool) ([]*outcome, error) 
 		}
 		return contested
 	})
-	together, err := s.simulateEach(ctx, s.groupsOf(rivals, func(manifest.Object) bool { return true }), withSteps)
+	together, err := s.simulateEach(ctx, s.groupsOf(rivals, func(manifest.Object) bool { return true }), details)
 	return append(outcomes, together...), err
 }
 
@@ -88,14 +95,14 @@ func (s *scene) groupsOf(composites []manifest.Object, joins func(manifest.Objec
 }
 
 // simulateEach group. The simulations only read the scene, so they run at the same time.
-func (s *scene) simulateEach(ctx context.Context, groups [][]manifest.Object, withSteps bool) ([]*outcome, error) {
+func (s *scene) simulateEach(ctx context.Context, groups [][]manifest.Object, details Details) ([]*outcome, error) {
 	outcomes, errs := make([]*outcome, len(groups)), make([]error, len(groups))
 	var running errgroup.Group
 	running.SetLimit(min(runtime.GOMAXPROCS(0), maxSimulations))
 	for i, group := range groups {
 		running.Go(func() error {
 			if ctx.Err() == nil {
-				outcomes[i], errs[i] = s.simulate(group, withSteps)
+				outcomes[i], errs[i] = s.simulate(group, details)
 			}
 			return nil
 		})
@@ -107,8 +114,8 @@ func (s *scene) simulateEach(ctx context.Context, groups [][]manifest.Object, wi
 	return outcomes, cmp.Or(errs...)
 }
 
-func (s *scene) simulate(group []manifest.Object, withSteps bool) (*outcome, error) {
-	run, err := s.prepare(group, withSteps)
+func (s *scene) simulate(group []manifest.Object, details Details) (*outcome, error) {
+	run, err := s.prepare(group, details)
 	if err != nil {
 		return nil, err
 	}
@@ -116,7 +123,33 @@ func (s *scene) simulate(group []manifest.Object, withSteps bool) (*outcome, err
 	if err := run.Run(); err != nil {
 		return nil, err
 	}
-	return outcomeOf(run, group, start), nil
+	result := outcomeOf(run, group, start)
+	if !details.CasesAt.IsZero() {
+		result.cases = s.casesOf(run, group)
+	}
+	return result, nil
+}
+
+// casesOf a simulation, which has one Composition for each kind.
+func (s *scene) casesOf(run *preview.Simulation, group []manifest.Object) (cases []crossplane.Case) {
+	inputs := s.inputsOf(group)
+	for _, call := range run.NextCalls() {
+		settings := map[string]any{}
+		maps.Copy(settings, s.installation.input)
+		maps.Copy(settings, inputs[call.Composite.GroupVersionKind()])
+		cases = append(cases, crossplane.Case{Call: call, Settings: settings})
+	}
+	return cases
+}
+
+// inputsOf the Compositions of some composites, by the kind that they compose.
+func (s *scene) inputsOf(composites []manifest.Object) map[schema.GroupVersionKind]map[string]any {
+	inputs := map[schema.GroupVersionKind]map[string]any{}
+	for _, object := range composites {
+		chosen, _ := s.compositionOf(object)
+		inputs[s.composedKind(object)] = chosen.input
+	}
+	return inputs
 }
 
 // shared says whether the composites of a namespace depend on each other: they use one quota, or the files have what they composed.
@@ -153,16 +186,17 @@ func asNew(object *unstructured.Unstructured) *unstructured.Unstructured {
 }
 
 // prepare a cluster with composites of one namespace.
-func (s *scene) prepare(composites []manifest.Object, withSteps bool) (*preview.Simulation, error) {
+func (s *scene) prepare(composites []manifest.Object, details Details) (*preview.Simulation, error) {
 	namespace := namespaceOf(composites[0].Unstructured)
 	// The function reads the managed fields of objects from a real cluster, and a quick simulation does not keep them.
-	quick := !withSteps && len(s.observed) == 0 && !s.running[namespace]
-	inputs := map[schema.GroupVersionKind]map[string]any{}
-	for _, object := range composites {
-		chosen, _ := s.compositionOf(object)
-		inputs[s.composedKind(object)] = chosen.input
+	quick := details == Details{} && len(s.observed) == 0 && !s.running[namespace]
+	setting := preview.Setting{
+		Claims: s.claims, Inputs: s.inputsOf(composites), Environment: s.environment(), Others: s.others, Quick: quick,
 	}
-	run, err := preview.New(preview.Setting{Claims: s.claims, Inputs: inputs, Environment: s.environment(), Others: s.others, Quick: quick})
+	if !details.CasesAt.IsZero() {
+		setting.Start = details.CasesAt.Add(-settlingTime)
+	}
+	run, err := preview.New(setting)
 	if err != nil {
 		return nil, err
 	}

@@ -53,7 +53,7 @@ func TestLintObjectsAsSimulationDoes(t *testing.T) {
 	} {
 		s := sceneOf(t, file)
 		object := s.composites[0]
-		run, err := s.prepare(s.composites, true)
+		run, err := s.prepare(s.composites, Details{Steps: true})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -93,7 +93,7 @@ func TestQuickSimulationGivesSameObjects(t *testing.T) {
 	} {
 		var printed [2]string
 		for i, withSteps := range []bool{true, false} {
-			outcomes, err := sceneOf(t, file).render(t.Context(), withSteps)
+			outcomes, err := sceneOf(t, file).render(t.Context(), Details{Steps: withSteps})
 			if err != nil {
 				t.Fatal(err)
 			}

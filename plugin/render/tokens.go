@@ -42,6 +42,9 @@ func (s *scene) useOf(secret manifest.Object) secretUse {
 	return use
 }
 
+const keptAfterRemoval = "a client that you remove from stringData keeps its access, because kubectl and Argo CD " +
+	"leave its key in the Secret. Use data, with values in base64"
+
 // problemsOfLimitedTokens in a Secret that a Chroma of the files uses for tokens. They never show a value.
 func (s *scene) problemsOfLimitedTokens(object manifest.Object) []manifest.Problem {
 	if object.GetAPIVersion()+" "+object.GetKind() != "v1 Secret" || object.GetName() == "" {
@@ -62,6 +65,9 @@ func (s *scene) problemsOfLimitedTokens(object manifest.Object) []manifest.Probl
 		data[key] = []byte(value)
 	}
 	var out []manifest.Problem
+	if len(secret.StringData) > 0 {
+		out = append(out, manifest.Problem{Field: "stringData", Message: keptAfterRemoval, Warning: true})
+	}
 	for _, client := range token.Clients(nil, data) {
 		problem := manifest.Problem{Message: "the agent would ignore this client: " + client.Problem, Warning: client.Problem == token.ProblemVariable}
 		switch {

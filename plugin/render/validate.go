@@ -36,7 +36,7 @@ func (s *scene) problems(object manifest.Object) ([]v1.Finding, error) {
 		}
 		if problems = append(problems, more...); len(more) == 0 {
 			problems = slices.Concat(problems, problemsOfComposed(object), exposed(object), emptyProtections(object),
-				generatedName(object), ignoredAnnotations(object), s.countStorage(object))
+				generatedName(object), problemsOfAnnotations(object), s.countStorage(object))
 		}
 		if _, warning := s.compositionOf(object); warning != nil && !s.hasCluster {
 			problems = append(problems, *warning)

@@ -54,7 +54,7 @@ func TestSuppliedPVCHasRecordedData(t *testing.T) {
 		"Upgrade":    {uid: pvcUID, recorded: "1.4.1", wanted: "1.5.9", want: result{Ready: "True", DataIntact: "Intact", Recorded: "1.5.9"}},
 		"AllowedDowngrade": {
 			uid: pvcUID, recorded: "1.5.9", wanted: "1.5.0", annotations: chroma.AnnotationAllowDowngrade + ": 'true'",
-			want: result{Ready: "True", DataIntact: "Intact", Recorded: "1.5.9"},
+			want: result{Lint: "warning ", Ready: "True", DataIntact: "Intact", Recorded: "1.5.9"},
 		},
 		"NoUID": {wanted: "1.5.9", want: unknown},
 	} {
@@ -68,7 +68,7 @@ func TestSuppliedPVCHasRecordedData(t *testing.T) {
 				got.Lint += found.Level + " " + found.Reason
 			}
 			s := sceneOf(t, file)
-			run, err := s.prepare(s.composites, true)
+			run, err := s.prepare(s.composites, Details{Steps: true})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -96,7 +96,7 @@ func TestFunctionOwnsSuppliedStatus(t *testing.T) {
 		"dataVersion: 1.5.9, dataVersions: {chroma: 1.5.9}, dataAhead: [chroma]}\n"
 	for _, withSteps := range []bool{true, false} {
 		s := sceneOf(t, strings.Replace(chromaWith("image: 'docker.io/chromadb/chroma:1.5.9'"), "{name: demo}", "{name: demo, uid: a}", 1)+status+boundPVC(pvcUID, "1.4.1"))
-		run, err := s.prepare(s.composites, withSteps)
+		run, err := s.prepare(s.composites, Details{Steps: withSteps})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -22,6 +22,8 @@ type options struct {
 	render.Files
 	trace  bool
 	output string
+	// crossplaneFolder gets the files for Crossplane's CLI.
+	crossplaneFolder string
 }
 
 // New command.
@@ -36,10 +38,14 @@ that it composed, and those that provider-kubernetes created from them. The same
 The simulated cluster has one node, a StorageClass whose volumes can grow, and every image. The agent has the image
 of this release, unless the settings have agent.image.
 
+With --for-crossplane, the command writes one folder for each object, and prints the folders. With their files, crossplane
+composition render shows the same objects. The files have no value of a Secret.
+
 ` + render.InputHelp + "\n\n" + manifest.Limits(),
 		Example: `  kubectl chroma render chroma.yaml                      # the objects
   kubectl chroma render chroma.yaml --trace              # each step
-  kubectl chroma render chroma.yaml --required pvc.yaml  # with its PVC`,
+  kubectl chroma render chroma.yaml --required pvc.yaml  # with its PVC
+  kubectl chroma render chroma.yaml --for-crossplane out # files for Crossplane`,
 		Args: o.TakeArguments,
 		RunE: func(command *cobra.Command, _ []string) error {
 			o.Stdin, o.Namespace = f.Streams.In, f.NamespaceFlag()
@@ -52,20 +58,38 @@ of this release, unless the settings have agent.image.
 	flags.BoolVar(&o.trace, "trace", false, "print each reconciliation instead of the objects")
 	factory.OneOf(flags, &o.output, "output", "o", "print the objects as `yaml|json|name`",
 		terminal.YAML, terminal.JSON, formatName)
+	flags.StringVar(&o.crossplaneFolder, "for-crossplane", "", "write the files for Crossplane's CLI into this `folder`")
+	command.MarkFlagsMutuallyExclusive("for-crossplane", "trace")
+	command.MarkFlagsMutuallyExclusive("for-crossplane", "output")
 	return command
 }
 
 func (o *options) run(ctx context.Context, f factory.Factory) error {
-	result, err := render.Run(ctx, o.Files, o.trace, f.Streams.ErrOut)
+	with := render.Details{Steps: o.trace}
+	if o.crossplaneFolder != "" {
+		with.CasesAt = f.Now()
+	}
+	result, err := render.Run(ctx, o.Files, with, f.Streams.ErrOut)
 	if err != nil {
 		return err
 	}
-	if o.trace {
+	switch {
+	case o.trace:
 		for _, steps := range result.Traces {
 			trace.Print(f.Streams.Out, f.Palette(), steps)
 		}
-	} else if err := o.print(f, result.Objects); err != nil {
-		return fmt.Errorf("cannot print the objects: %w", err)
+	case o.crossplaneFolder != "":
+		for _, one := range result.Cases {
+			folder, err := one.Write(o.crossplaneFolder)
+			if err != nil {
+				return err
+			}
+			fmt.Fprintln(f.Streams.Out, folder)
+		}
+	default:
+		if err := o.print(f, result.Objects); err != nil {
+			return fmt.Errorf("cannot print the objects: %w", err)
+		}
 	}
 	return result.Verdict
 }

@@ -123,11 +123,13 @@ func TestLintChecksLimitedTokens(t *testing.T) {
 		code                 exit.Code
 		want                 string
 	}{
-		"Valid":       {secret: "demo-limited-tokens", data: `stringData: {app: "{token: s3cret, tenant: acme}"}`, want: "No problems found"},
+		"Valid":       {secret: "demo-limited-tokens", data: `data: {app: e3Rva2VuOiBzM2NyZXQsIHRlbmFudDogYWNtZX0=}`, want: "No problems found"},
+		"StringData":  {secret: "demo-limited-tokens", data: `stringData: {app: "{token: s3cret, tenant: acme}"}`, want: "keeps its access"},
 		"OtherSecret": {secret: "other", data: "stringData: {app: s3cret}", want: "No problems found"},
 		"NoTenant":    {secret: "demo-limited-tokens", data: `stringData: {app: "{token: s3cret}"}`, code: exit.Refused, want: "stringData[app]: the agent would ignore this client: the field tenant is empty"},
 		"Encoded":     {access: ", limitedTokensSecret: {name: teams}", secret: "teams", data: "data: {app: czNjcmV0}", code: exit.Refused, want: " data[app]: the agent would ignore"},
-		"WholeServer": {secret: "demo-tokens", data: "stringData: {app: s3cret}", want: "No problems found"},
+		"WholeServer": {secret: "demo-tokens", data: "data: {app: czNjcmV0}", want: "No problems found"},
+		"WholeString": {secret: "demo-tokens", data: "stringData: {app: s3cret}", want: "keeps its access"},
 		"WrongSecret": {secret: "demo-tokens", data: `stringData: {app: "{token: s3cret, tenant: acme}"}`, code: exit.Refused, want: "move the entry"},
 		"Variable":    {secret: "demo-limited-tokens", data: `stringData: {app: "{token: $TOKEN, tenant: acme}"}`, want: "like a variable that was not replaced"},
 		"NoQuotes":    {secret: "demo-limited-tokens", data: "stringData: {app: {token: s3cret, tenant: acme}}", code: exit.Refused, want: "Put the value in quotes"},
