@@ -26,8 +26,11 @@ import (
 )
 
 const (
-	// Manager is the field manager of everything the plugin writes.
-	Manager = "kubectl-chroma"
+	// Manager is the field manager of the plugin's changes. Flux would remove those of a name that begins with kubectl.
+	Manager = "chroma-plugin"
+	// ManifestManager is the field manager of whole objects, and of all that earlier releases wrote. Flux and Helm take
+	// its fields over if the object moves to them.
+	ManifestManager = "kubectl-chroma"
 	// timeout is the default time limit of one request.
 	timeout = 5 * time.Second
 )
@@ -41,6 +44,8 @@ type Client struct {
 	// base is the URL before the path of each Call, which also sends the header.
 	base   string
 	header http.Header
+	// applier is the field manager of Apply.
+	applier string
 }
 
 // New client. A timeout in the config (--request-timeout) replaces the default.
@@ -61,7 +66,7 @@ func New(config *rest.Config) (*Client, error) {
 	}
 	address, _, _ := rest.DefaultServerUrlFor(config) // The dynamic client has accepted it.
 	base := strings.TrimSuffix(address.String(), "/")
-	return &Client{dynamic: client, http: direct, config: config, timeout: wait, base: base}, nil
+	return &Client{dynamic: client, http: direct, config: config, timeout: wait, base: base, applier: ManifestManager}, nil
 }
 
 // Timeout is the time limit of one request.
@@ -78,6 +83,13 @@ func (c *Client) WithTimeout(limit time.Duration) *Client {
 func (c *Client) WithHeader(name, value string) *Client {
 	out := *c
 	out.header = http.Header{name: {value}}
+	return &out
+}
+
+// ForChanges applies single fields of an object that others manage, instead of a whole manifest.
+func (c *Client) ForChanges() *Client {
+	out := *c
+	out.applier = Manager
 	return &out
 }
 
@@ -140,7 +152,8 @@ func (c *Client) list(ctx context.Context, kind schema.GroupVersionKind, namespa
 // Apply the fields of an object. Without force, a field of another manager is a conflict.
 func (c *Client) Apply(ctx context.Context, object *unstructured.Unstructured, force, dryRun bool) error {
 	return c.write(ctx, "apply", object, func(ctx context.Context, resource dynamic.ResourceInterface) error {
-		_, err := resource.Apply(ctx, object.GetName(), object, metav1.ApplyOptions{FieldManager: Manager, Force: force, DryRun: dryRunOf(dryRun)})
+		options := metav1.ApplyOptions{FieldManager: c.applier, Force: force, DryRun: dryRunOf(dryRun)}
+		_, err := resource.Apply(ctx, object.GetName(), object, options)
 		return err
 	})
 }
@@ -157,10 +170,27 @@ func (c *Client) Merge(ctx context.Context, object *unstructured.Unstructured, f
 	})
 }
 
+// TryPatch returns what a patch by a field manager would make of an object. Like kubectl, it refuses unknown fields.
+func (c *Client) TryPatch(
+	ctx context.Context, object *unstructured.Unstructured, manager string, kind types.PatchType, patch []byte,
+) (result *unstructured.Unstructured, err error) {
+	options := metav1.PatchOptions{
+		FieldManager: manager, DryRun: dryRunOf(true), FieldValidation: metav1.FieldValidationStrict,
+	}
+	if kind == types.ApplyPatchType {
+		options.Force = new(true)
+	}
+	err = c.write(ctx, "apply", object, func(ctx context.Context, resource dynamic.ResourceInterface) (err error) {
+		result, err = resource.Patch(ctx, object.GetName(), kind, patch, options)
+		return err
+	})
+	return result, err
+}
+
 // Create an object.
 func (c *Client) Create(ctx context.Context, object *unstructured.Unstructured, dryRun bool) error {
 	return c.write(ctx, "create", object, func(ctx context.Context, resource dynamic.ResourceInterface) error {
-		_, err := resource.Create(ctx, object, metav1.CreateOptions{FieldManager: Manager, DryRun: dryRunOf(dryRun)})
+		_, err := resource.Create(ctx, object, metav1.CreateOptions{FieldManager: ManifestManager, DryRun: dryRunOf(dryRun)})
 		return err
 	})
 }

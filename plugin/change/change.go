@@ -33,6 +33,8 @@ type Options struct {
 	DryRun string
 	// Yes answers all questions.
 	Yes bool
+	// Force makes an edit that Git or a parent composite undoes.
+	Force bool
 	// Follow the Chroma after the change until it is ready, at most for Timeout. 0 is no limit.
 	Follow  bool
 	Timeout time.Duration
@@ -54,6 +56,11 @@ func (o *Options) AddFlags(flags *pflag.FlagSet) {
 	flags.BoolVarP(&o.Yes, "yes", "y", false, "do not ask for confirmation")
 }
 
+// AddForceFlag to a command that edits an object of the user.
+func (o *Options) AddForceFlag(flags *pflag.FlagSet) {
+	flags.BoolVar(&o.Force, "force-conflicts", false, "make a change that Git or a Composition will undo")
+}
+
 // AddFollowFlags to a command that starts a server. The value of Follow is the default of --wait.
 func (o *Options) AddFollowFlags(flags *pflag.FlagSet) {
 	flags.BoolVar(&o.Follow, "wait", o.Follow, "wait until the Chroma is ready")
@@ -68,6 +75,8 @@ type Action struct {
 	Explanation string
 	// Notes are printed too, and can be different each time.
 	Notes []string
+	// Edits that Write makes, so that a refusal comes before the question.
+	Edits []Edit
 	// Question for the user. Empty: the action needs no confirmation.
 	Question string
 	// Write changes the cluster. Nil: there is nothing to change.
@@ -121,6 +130,11 @@ func (o *Options) Run(ctx context.Context, decide func(context.Context) (Action,
 	if err != nil {
 		return err
 	}
+	conflicts, err := o.Weigh(action.Edits...)
+	if err != nil {
+		return err
+	}
+	action.Notes = append(action.Notes, conflicts...)
 	o.tell(action)
 	if action.Write == nil {
 		return nil

@@ -38,11 +38,21 @@ func Name(object *unstructured.Unstructured) string {
 
 // Annotate an object. A nil value removes the annotation.
 func (o *Options) Annotate(ctx context.Context, object *unstructured.Unstructured, annotations map[string]any) error {
-	return o.Merge(ctx, object, map[string]any{"metadata": map[string]any{"annotations": annotations}})
+	return o.Merge(ctx, object, AnnotationEdit(object, annotations).Fields)
 }
 
-// Merge fields into an object.
+// WithEdit returns an action whose only write is an edit.
+func (o *Options) WithEdit(action Action, edit Edit) Action {
+	action.Edits = []Edit{edit}
+	action.Write = func(ctx context.Context) error { return o.Merge(ctx, edit.Object, edit.Fields) }
+	return action
+}
+
+// Merge fields into an object, unless a controller would undo that.
 func (o *Options) Merge(ctx context.Context, object *unstructured.Unstructured, fields map[string]any) error {
+	if _, err := o.Weigh(Edit{Object: object, Fields: fields}); err != nil {
+		return err
+	}
 	told, err := json.Marshal(fields)
 	if err != nil {
 		return fmt.Errorf("cannot encode the change of %s: %w", Name(object), err)

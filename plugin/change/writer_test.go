@@ -20,7 +20,8 @@ func TestWritersOf(t *testing.T) {
 		want    map[Writer][]string
 	}{
 		"Nobody":      {reason: "An image that nobody set, the default, belongs to no user."},
-		"Ourselves":   {reason: "The plugin's own field is no conflict.", entries: []metav1.ManagedFieldsEntry{entry("kubectl-chroma", "Apply", image, "")}},
+		"Ourselves":   {reason: "The plugin's own field is no conflict.", entries: []metav1.ManagedFieldsEntry{entry("chroma-plugin", "Apply", image, "")}},
+		"Released":    {reason: "The field of an earlier plugin must be taken over.", entries: []metav1.ManagedFieldsEntry{entry("kubectl-chroma", "Apply", image, "")}, want: map[Writer][]string{User: {"kubectl-chroma"}}},
 		"Others":      {reason: "Who writes other fields does not matter.", entries: []metav1.ManagedFieldsEntry{entry("argocd-controller", "Apply", size, "")}},
 		"Subresource": {reason: "Who writes the status does not write the spec.", entries: []metav1.ManagedFieldsEntry{entry("crossplane", "Apply", image, "status")}},
 		"GitOps":      {reason: "A controller sets it back.", entries: []metav1.ManagedFieldsEntry{entry("argocd-controller", "Update", image, "")}, want: map[Writer][]string{Controller: {"argocd-controller"}}},
@@ -33,7 +34,7 @@ func TestWritersOf(t *testing.T) {
 			want: map[Writer][]string{File: {"helm"}, Controller: {"kustomize-controller"}}},
 		"Browser":   {reason: "So is a dashboard.", entries: []metav1.ManagedFieldsEntry{entry("Mozilla", "Update", image, "")}, want: map[Writer][]string{User: {"Mozilla"}}},
 		"OpenShift": {reason: "oc applies files as kubectl does.", entries: []metav1.ManagedFieldsEntry{entry("oc", "Apply", image, "")}, want: map[Writer][]string{File: {"oc"}}},
-		"Unknown":   {reason: "Who is not known may set it back.", entries: []metav1.ManagedFieldsEntry{entry("acme-platform", "Update", image, "")}, want: map[Writer][]string{Controller: {"acme-platform"}}},
+		"Unknown":   {reason: "Who is not known may set it back.", entries: []metav1.ManagedFieldsEntry{entry("acme-platform", "Update", image, "")}, want: map[Writer][]string{Program: {"acme-platform"}}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -128,9 +128,9 @@ func TestCommands(t *testing.T) {
 			t.Fatal(err)
 		}
 		apply := []string{"upgrade", "apply", "demo", "--image", repository + "1.5.10", "--check-registry=false", "-y"}
-		want(t, s.run(t, apply...), exit.Refused, "argocd-controller writes spec.image", "--force-conflicts")
+		want(t, s.run(t, apply...), exit.Refused, "argocd-controller will undo this change", "set spec.image to", "--force-conflicts")
 		want(t, s.run(t, append(apply, "--force-conflicts")...), exit.Fine, "chroma default/demo applied")
-		if got := managers(s.get(t, "demo")); fmt.Sprint(got) != "[kubectl-chroma]" {
+		if got := managers(s.get(t, "demo")); fmt.Sprint(got) != "[chroma-plugin]" {
 			t.Errorf("want the image to be the plugin's own, got %v", got)
 		}
 	})

@@ -46,4 +46,6 @@ type Client struct {
 	ReadOnly bool `json:"readOnly"`
 	// Why the agent ignores this entry. Missing if the entry is valid.
 	Problem string `json:"problem,omitempty"`
+	// Whether the last applied manifest of the Secret lacks this key. Missing if it has the key, or there is no manifest.
+	NotInManifest bool `json:"notInManifest,omitempty"`
 }

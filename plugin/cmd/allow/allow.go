@@ -67,15 +67,13 @@ func newPermission(f factory.Factory, name, short string, keys ...string) *cobra
 	})
 	command.Flags().StringVar(&o.image, "image", "", "allow this image before the upgrade, instead of the one in the spec")
 	command.Flags().BoolVar(&o.revoke, "revoke", false, "remove the annotations")
+	o.AddForceFlag(command.Flags())
 	return command
 }
 
 // write the annotations after a question.
 func (o *options) write(v *live.View, question string, annotations map[string]any) change.Action {
-	return change.Action{
-		Question: question, Chroma: v.Object,
-		Write: func(ctx context.Context) error { return o.Annotate(ctx, v.Object, annotations) },
-	}
+	return o.WithEdit(change.Action{Question: question, Chroma: v.Object}, change.AnnotationEdit(v.Object, annotations))
 }
 
 func (o *options) singleNode(ctx context.Context, v *live.View) (change.Action, error) {

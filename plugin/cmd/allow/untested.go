@@ -44,6 +44,7 @@ The annotation allows no other version, no downgrade, and no change back to Chro
 	flags.BoolVar(&o.backup, "backup", false, "back up first, and stop if the backup fails")
 	flags.DurationVar(&o.Timeout, "timeout", 0, "how long --backup waits, like 10m; 0 means no limit")
 	flags.BoolVar(&o.revoke, "revoke", false, "remove the annotation")
+	o.AddForceFlag(flags)
 	return command
 }
 

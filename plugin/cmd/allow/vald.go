@@ -71,6 +71,7 @@ func valdCommand(f factory.Factory, key string, decide valdDecision, command *co
 		})
 	}
 	o.AddFlags(command.Flags())
+	o.AddForceFlag(command.Flags())
 	command.Flags().BoolVar(&o.revoke, "revoke", false, "remove the annotation")
 	return command
 }

@@ -15,7 +15,7 @@ import (
 // NewHibernate command.
 func NewHibernate(f factory.Factory) *cobra.Command {
 	o := &change.Options{Factory: f}
-	return o.Command(&cobra.Command{
+	command := o.Command(&cobra.Command{
 		Use:   "hibernate NAME",
 		Short: "Stop the server of a single-node Chroma, and keep its data",
 		Long: "Stop the server of a single-node Chroma. The volume, the Service and the version record stay. " +
@@ -26,6 +26,8 @@ func NewHibernate(f factory.Factory) *cobra.Command {
   # Start the server again
   kubectl chroma wake demo`,
 	}, hibernate(o, true))
+	o.AddForceFlag(command.Flags())
+	return command
 }
 
 // NewWake command.
@@ -37,6 +39,7 @@ func NewWake(f factory.Factory) *cobra.Command {
 		Long:    "Start the server of a hibernated Chroma on its data.",
 		Example: `  kubectl chroma wake demo --wait`,
 	}, hibernate(o, false))
+	o.AddForceFlag(command.Flags())
 	o.AddFollowFlags(command.Flags())
 	return command
 }
@@ -51,9 +54,7 @@ func hibernate(o *change.Options, stop bool) func(context.Context, *live.View) (
 		case v.Chroma.Spec.Hibernate == stop:
 			return change.Action{Explanation: fmt.Sprintf("spec.hibernate of %s is %t already.", name, stop)}, nil
 		}
-		action := change.Action{Chroma: v.Object, Write: func(ctx context.Context) error {
-			return o.Merge(ctx, v.Object, map[string]any{"spec": map[string]any{"hibernate": stop}})
-		}}
+		action := o.WithEdit(change.Action{Chroma: v.Object}, change.SpecEdit(v.Object, "hibernate", stop))
 		if stop {
 			action.Question = fmt.Sprintf("Stop the server of %s? Its data is kept.", name)
 			if live.BackupsOf(v.Object).IsContinuous() {

@@ -145,6 +145,7 @@ func (o *restoreOptions) addFlags(command *cobra.Command) {
 	}
 	o.AddFollowFlags(flags)
 	o.AddFlags(flags)
+	o.AddForceFlag(flags)
 	factory.Arrange(flags,
 		factory.Section{Title: "Which backup", Flags: []string{"of", "at", "secret", "service-account"}},
 		factory.Section{Title: "As a new Chroma", Flags: []string{"name", "size", "image"}},

@@ -61,6 +61,7 @@ its namespace, delete the Chroma with --wait. Otherwise the namespace stays Term
 	flags.BoolVar(&o.wait, "wait", false, "wait until everything is deleted, and check the PVC")
 	flags.DurationVar(&o.timeout, "timeout", 2*time.Minute, "how long to wait for each step; 0 means no limit")
 	o.AddFlags(flags)
+	o.AddForceFlag(flags)
 	return command
 }
 
@@ -80,12 +81,15 @@ func (o *options) release(argument string) error {
 
 func (o *options) decide(_ context.Context, v *live.View) (change.Action, error) {
 	name, pvc := change.Name(v.Object), chroma.PVCName(v.Name())
+	// Without pruning, an object that has left Git still names the tool.
+	deletion := change.Edit{Object: v.Object, Caution: change.NeverRefuse}
 	switch {
 	case v.Distributed() && o.lose:
 		return change.Action{}, exit.Errorf(exit.Refused, "the data of a distributed Chroma is in Postgres and a bucket, and is never deleted: use --keep-data")
 	case v.Distributed():
 		return change.Action{
 			Question: fmt.Sprintf("Delete %s? The data in Postgres and the bucket is kept.", name),
+			Edits:    []change.Edit{deletion},
 			Write:    func(ctx context.Context) error { return o.distributed(ctx, v) },
 		}, nil
 	case v.PVCError != nil:
@@ -95,8 +99,12 @@ func (o *options) decide(_ context.Context, v *live.View) (change.Action, error)
 	if o.lose {
 		policy, question = chroma.PVCDelete, fmt.Sprintf("Delete %s AND ALL ITS DATA (PVC %s)?", name, pvc)
 	}
+	// The policy must last only until the deletion, so only a controller can undo it.
+	if _, err := o.Weigh(change.SpecEdit(v.Object, "pvcDeletionPolicy", string(policy))); err != nil {
+		return change.Action{}, err
+	}
 	return change.Action{
-		Question: question, Notes: aboutLastStep(v),
+		Question: question, Notes: aboutLastStep(v), Edits: []change.Edit{deletion},
 		Write: func(ctx context.Context) error { return o.singleNode(ctx, v, policy) },
 	}, nil
 }

@@ -44,6 +44,7 @@ the command prints the manifest of a clone, and exits with 3.`,
 	_ = command.MarkFlagRequired("as")
 	flags.Var(root.PersistentFlags().Lookup("as").Value, "impersonate", "the user to impersonate, like --as of the other commands")
 	o.AddFlags(flags)
+	o.AddForceFlag(flags)
 	return command
 }
 

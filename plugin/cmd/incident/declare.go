@@ -38,6 +38,7 @@ written. The command refuses a version that is older than the recorded version.`
 	}, o.decide)
 	command.Flags().StringVar(&o.version, "version", "", "the highest version that has run, like 1.5.9 or vecturadb:1.0.0-preview.3")
 	_ = command.MarkFlagRequired("version")
+	o.AddForceFlag(command.Flags())
 	return command
 }
 
@@ -58,13 +59,10 @@ func (o *declareOptions) decide(_ context.Context, v *live.View) (change.Action,
 		}
 		notes = append(notes, "the function will ignore the annotation: "+err.Error())
 	}
-	return change.Action{
+	return o.WithEdit(change.Action{
 		Notes:       notes,
 		Explanation: "If this version is too low, an older server can open data that a newer server has written.",
 		Question:    fmt.Sprintf("Declare %s as the highest version that has run on the data of %s (incident %s)?", o.version, name, record.Incident),
 		Chroma:      v.Object,
-		Write: func(ctx context.Context) error {
-			return o.Annotate(ctx, v.Object, map[string]any{chroma.AnnotationDeclaredDataVersion: value})
-		},
-	}, nil
+	}, change.AnnotationEdit(v.Object, map[string]any{chroma.AnnotationDeclaredDataVersion: value})), nil
 }

@@ -79,6 +79,7 @@ func (o *options) checkPackages(ctx context.Context) error {
 func hasOurPullSecrets(of *unstructured.Unstructured) bool {
 	secrets, _, _ := unstructured.NestedSlice(of.Object, "spec", "packagePullSecrets")
 	return len(secrets) > 0 && slices.ContainsFunc(of.GetManagedFields(), func(entry metav1.ManagedFieldsEntry) bool {
-		return entry.Manager == cluster.Manager && entry.FieldsV1 != nil && bytes.Contains(entry.FieldsV1.Raw, []byte(`"f:packagePullSecrets"`))
+		return entry.Manager == cluster.ManifestManager && entry.FieldsV1 != nil &&
+			bytes.Contains(entry.FieldsV1.Raw, []byte(`"f:packagePullSecrets"`))
 	})
 }

@@ -27,7 +27,7 @@ import (
 
 type compactOptions struct {
 	options
-	removeFolders, force bool
+	removeFolders bool
 	// volume as it was explained to the user. The explanation stays the same while clients write.
 	volume *report.Volume
 }
@@ -55,7 +55,7 @@ annotation, change it in Git.`,
 	}, o.decide)
 	flags := command.Flags()
 	flags.BoolVar(&o.removeFolders, "remove-folders", false, "also remove the folders *.damaged and lost-*")
-	flags.BoolVar(&o.force, "force-conflicts", false, "set the annotation despite a GitOps controller")
+	o.AddForceFlag(flags)
 	o.AddFollowFlags(flags)
 	return command
 }
@@ -70,11 +70,6 @@ func (o *compactOptions) decide(ctx context.Context, v *live.View) (change.Actio
 	}
 	if progress, _ := v.Chroma.Status.CompactProgressOf(requestOf(v)); progress == chroma.CompactPending {
 		return o.join(v)
-	}
-	writers := change.WritersOf(v.Object, "metadata", "annotations", chroma.AnnotationCompact)
-	if controllers := strings.Join(writers[change.Controller], " and "); controllers != "" && !o.force {
-		return change.Action{}, exit.Errorf(exit.Refused, "%s writes the annotation %s and would withdraw the request, so nothing was changed. "+
-			"Give the annotation a new value in its source, or use --force-conflicts", controllers, chroma.AnnotationCompact)
 	}
 	restart, err := o.server(ctx, v)
 	if err != nil {
@@ -98,11 +93,9 @@ func (o *compactOptions) decide(ctx context.Context, v *live.View) (change.Actio
 		annotations[chroma.AnnotationCompactRemoveFolders] = request
 		action.Question = fmt.Sprintf("Restart the server of %s, and erase its deleted data, its history and the folders *.damaged and lost-*?", name)
 	}
-	action.Write = func(ctx context.Context) error { return o.Annotate(ctx, v.Object, annotations) }
-	if files := strings.Join(writers[change.File], " and "); files != "" {
-		action.Notes = append(action.Notes, fmt.Sprintf("the annotation comes from a file (%s). If you apply it before the server restarts, you withdraw the request", files))
-	}
-	return action, nil
+	edit := change.AnnotationEdit(v.Object, annotations)
+	edit.Caution = change.RefuseInDoubt
+	return o.WithEdit(action, edit), nil
 }
 
 func requestOf(v *live.View) string { return v.Object.GetAnnotations()[chroma.AnnotationCompact] }

@@ -160,7 +160,7 @@ func TestOldCommands(t *testing.T) {
 }
 
 func TestOldNamesAreHidden(t *testing.T) {
-	old := regexp.MustCompile(`(?m)^ *(accept-claim|adopt|claims|endpoint|events|tree)\s|, (claims|endpoint|events|tree)\b|--(cache-dir|as-user-extra|probe|postgres|bucket|component|force|output)\b`)
+	old := regexp.MustCompile(`(?m)^ *(accept-claim|adopt|claims|endpoint|events|tree)\s|, (claims|endpoint|events|tree)\b|--(cache-dir|as-user-extra|probe|postgres|bucket|component|output)\b|--force\s`)
 	shown := []string{"--help", "help", "options", "__complete e", "__complete help e", "__complete version --", "__complete check --p", "restart --help", "incident declare --help", "help explain", "install --help"}
 	for _, args := range shown {
 		if got := fixture.Run(t, nil, "", strings.Fields(args)...); got.Code != exit.Fine || old.MatchString(got.Out) {

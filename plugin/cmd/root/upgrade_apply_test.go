@@ -57,7 +57,7 @@ func TestApply(t *testing.T) {
 		"Notes":    {Reason: "The command prints what it could not read before it asks.", State: "ready", Args: newer("--yes"), Fault: fixture.Forbid("/compositionrevisions/"), Want: "note: the plugin cannot read the settings of the function", Writes: 1},
 		"GitOps": {
 			Reason: "A GitOps controller would restore the old image. --yes does not override that.", State: "ready", Before: argo, Args: newer("--yes"),
-			Code: exit.Refused, Want: "argocd-controller writes spec.image",
+			Code: exit.Refused, Want: "argocd-controller will undo this change",
 		},
 		"GitOpsDry": {Reason: "A dry run reports the controller too.", State: "ready", Before: argo, Args: newer("--dry-run", "server"), Code: exit.Refused},
 		"Forced":    {Reason: "--force-conflicts changes the image although a controller writes it.", State: "ready", Before: argo, Args: newer("--yes", "--force-conflicts"), Writes: 1},

@@ -63,6 +63,7 @@ You can run the same command again: the client keeps its token. A client that ex
 	flags.BoolVar(&o.readOnly, "read-only", false, "the client cannot change anything")
 	flags.StringVar(&o.secret, "secret", "", "write this Secret for the application")
 	o.AddFlags(flags)
+	o.AddForceFlag(flags)
 	addTimeoutFlag(flags, &o.Timeout)
 	factory.OutputFlag(flags, &o.output)
 	return command
@@ -100,11 +101,11 @@ func (o *createOptions) decide(ctx context.Context, v *live.View, wanted token.C
 	if secret := k.access.SecretOf(wanted); exists {
 		action.Notes = []string{fmt.Sprintf("client %s exists with these permissions, and keeps its token", wanted.Name)}
 	} else {
-		action.Notes, err = c.editor.otherWriters(ctx, secret)
+		action.Edits, err = c.editor.plan(ctx, secret, map[string]any{wanted.Name: true}, change.RefuseIfUndone)
 		if err != nil {
 			return change.Action{}, err
 		}
-		action.Notes = append(action.Notes, sharedWith(k.sharers(ctx, secret))...)
+		action.Notes = sharedWith(k.sharers(ctx, secret))
 	}
 	if o.secret != "" {
 		if err := c.planApplication(ctx, &action); err != nil {

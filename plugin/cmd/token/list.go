@@ -6,8 +6,11 @@ import (
 	"slices"
 
 	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/function-chroma/function-chroma/internal/cluster"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
+	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/live"
 	"github.com/function-chroma/function-chroma/plugin/terminal"
@@ -20,7 +23,10 @@ func newList(f factory.Factory) *cobra.Command {
 		Short: "List the clients of a Chroma, without their tokens",
 		Long: `List the clients of a Chroma, with the tenant and the database that each can use. A star means all. The output never has a token.
 
-The agent ignores an invalid entry of a Secret. The column PROBLEM then says what to correct.`,
+The agent ignores an invalid entry of a Secret. The column PROBLEM then says what to correct.
+
+If the manifest of a Secret lacks a client, the column IN-MANIFEST says so. The token of that client still works. Either
+token create has added it, or it was removed from stringData, which leaves the key in the Secret.`,
 		Example: `  kubectl chroma token list demo
   kubectl chroma token list demo -o json`,
 		Args: factory.Arguments(1, 1, "a name"),
@@ -42,9 +48,10 @@ func list(ctx context.Context, f factory.Factory, argument, output string) error
 	for _, note := range k.otherSecrets() {
 		fmt.Fprintln(f.Streams.ErrOut, "note: "+note)
 	}
-	document := v1.TokenList{Header: v1.HeaderOf(v1.KindTokenList), Namespace: v.Namespace(), Name: v.Name(), Items: []v1.Client{}}
-	for _, one := range k.clients {
-		document.Items = append(document.Items, k.access.Describe(one))
+	document := v1.TokenList{Header: v1.HeaderOf(v1.KindTokenList), Namespace: v.Namespace(), Name: v.Name()}
+	document.Items, err = k.describe(ctx)
+	if err != nil {
+		return err
 	}
 	switch {
 	case output != "":
@@ -53,26 +60,67 @@ func list(ctx context.Context, f factory.Factory, argument, output string) error
 		_, err := fmt.Fprintf(f.Streams.ErrOut, "There are no tokens. To create one: %s admin\n", k.command("token create"))
 		return err
 	}
-	return terminal.Table(f.Streams.Out, rowsOf(document.Items))
+	if err := terminal.Table(f.Streams.Out, rowsOf(document.Items)); err != nil {
+		return err
+	}
+	if at := slices.IndexFunc(document.Items, isNotInManifest); at >= 0 {
+		_, err = fmt.Fprintf(f.Streams.ErrOut, "note: a client that is not in the manifest still has access. "+
+			"To end it: %s %s\n", k.command("token revoke"), document.Items[at].Name)
+	}
+	return err
 }
 
-func rowsOf(clients []v1.Client) [][]terminal.Cell {
-	header := []string{"CLIENT", "TENANT", "DATABASE", "READ-ONLY", "SECRET", "PROBLEM"}
-	if !slices.ContainsFunc(clients, func(c v1.Client) bool { return c.Problem != "" }) {
-		header = header[:len(header)-1]
+// describe all clients, and compare them with the manifests of their Secrets.
+func (k keyring) describe(ctx context.Context) ([]v1.Client, error) {
+	items, secrets := []v1.Client{}, map[string]*unstructured.Unstructured{}
+	for _, client := range k.clients {
+		item := k.access.Describe(client)
+		if secrets[item.Secret] == nil {
+			secret, err := k.cluster.Get(ctx, cluster.Secret(), k.view.Namespace(), item.Secret)
+			if err != nil {
+				return nil, err
+			}
+			secrets[item.Secret] = secret
+		}
+		item.NotInManifest = change.ManifestLacks(secrets[item.Secret], "data", item.Name)
+		items = append(items, item)
 	}
-	rows := [][]terminal.Cell{terminal.Plain(header...)}
+	return items, nil
+}
+
+func isNotInManifest(client v1.Client) bool { return client.NotInManifest }
+
+func rowsOf(clients []v1.Client) [][]terminal.Cell {
+	rows := [][]string{{"CLIENT", "TENANT", "DATABASE", "READ-ONLY", "SECRET"}}
 	for _, client := range clients {
 		row := []string{client.Name, nameOrAll(client.Tenant), nameOrAll(client.Database), "no", client.Secret}
 		switch {
 		case client.Problem != "": // It opens nothing.
-			row = []string{client.Name, "-", "-", "-", client.Secret, client.Problem}
+			row = []string{client.Name, "-", "-", "-", client.Secret}
 		case client.ReadOnly:
 			row[3] = "yes"
 		}
-		rows = append(rows, terminal.Plain(row...))
+		rows = append(rows, row)
 	}
-	return rows
+	// A column is only shown if it has a value.
+	addColumn := func(header string, cell func(v1.Client) string) {
+		if slices.ContainsFunc(clients, func(c v1.Client) bool { return cell(c) != "" }) {
+			rows[0] = append(rows[0], header)
+			for i, client := range clients {
+				rows[i+1] = append(rows[i+1], cell(client))
+			}
+		}
+	}
+	addColumn("IN-MANIFEST", func(c v1.Client) string { return map[bool]string{true: "no"}[c.NotInManifest] })
+	addColumn("PROBLEM", func(c v1.Client) string { return c.Problem })
+	var cells [][]terminal.Cell
+	for _, row := range rows {
+		for row[len(row)-1] == "" { // An empty cell would leave spaces at the end of the line.
+			row = row[:len(row)-1]
+		}
+		cells = append(cells, terminal.Plain(row...))
+	}
+	return cells
 }
 
 func nameOrAll(name string) string {

@@ -2,6 +2,7 @@ package token
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -30,7 +31,10 @@ func newRevoke(f factory.Factory) *cobra.Command {
 		Long: `Revoke the token of a client, and wait until the server and its gateway refuse it. The command removes each entry with
 this token from both Secrets of spec.access, also under another name.
 
-The data of the client stays. So does the Secret that token create --secret wrote: the command prints how to delete it.`,
+The data of the client stays. So does the Secret that token create --secret wrote: the command prints how to delete it.
+
+If the token comes from Git or from another object, the command still revokes it at once. But that tool restores the token,
+so the command prints the change to commit, and exits with 4.`,
 		Example: `  kubectl chroma token revoke demo shop
 
   # In a script
@@ -43,6 +47,7 @@ The data of the client stays. So does the Secret that token create --secret wrot
 		},
 	}
 	o.AddFlags(command.Flags())
+	command.Flags().BoolVar(&o.Force, "force-conflicts", false, "exit with 0 although Git will restore the token")
 	addTimeoutFlag(command.Flags(), &o.Timeout)
 	return command
 }
@@ -75,6 +80,8 @@ type revocation struct {
 	tokens []string
 	// others are the Chromas that lose the token too.
 	others []string
+	// undone says which controller restores the token. Zero: none does.
+	undone change.Conflict
 }
 
 func newRevocation(k keyring, e editor, name string) revocation {
@@ -109,23 +116,44 @@ func decideRevocation(ctx context.Context, o *change.Options, v *live.View, name
 	r.others = k.sharers(ctx, r.secrets()...)
 	action := change.Action{
 		Notes:    append(k.otherSecrets(), sharedWith(r.others)...),
-		Question: fmt.Sprintf("Revoke the token of client %s? Its requests then fail.", name), Write: r.run,
+		Question: fmt.Sprintf("Revoke the token of client %s? Its requests then fail.", name),
 	}
 	if others := slices.DeleteFunc(clientNames(removed), func(other string) bool { return other == name }); len(others) > 0 {
 		action.Explanation = "These clients have the same token, and are removed too: " + strings.Join(others, ", ")
 	}
-	for _, secret := range r.secrets() {
-		notes, err := r.editor.otherWriters(ctx, secret)
-		if err != nil {
-			return change.Action{}, err
-		}
-		action.Notes = append(action.Notes, notes...)
+	action.Edits, err = r.plan(ctx)
+	if err != nil {
+		return change.Action{}, err
 	}
+	for _, edit := range action.Edits {
+		if conflict := edit.Conflict(); conflict.By == change.Controller {
+			r.undone = conflict
+		}
+	}
+	action.Write = r.run
 	_, had := token.Administrator(k.clients)
 	if _, has := token.Administrator(slices.DeleteFunc(slices.Clone(k.clients), func(c token.Client) bool { return slices.Contains(removed, c) })); had && !has {
 		action.Notes = append(action.Notes, "no token for the whole server remains: check, history and token create --tenant need one")
 	}
 	return action, nil
+}
+
+// plan the edits. A revocation can be urgent, so no controller holds it back.
+func (r revocation) plan(ctx context.Context) (edits []change.Edit, _ error) {
+	for _, secret := range r.secrets() {
+		keys := map[string]any{}
+		for _, client := range r.among(r.clients) {
+			if r.access.SecretOf(client) == secret {
+				keys[client.Name] = nil
+			}
+		}
+		more, err := r.editor.plan(ctx, secret, keys, change.NeverRefuse)
+		if err != nil {
+			return nil, err
+		}
+		edits = append(edits, more...)
+	}
+	return edits, nil
 }
 
 // secrets that have the token. The Secret for the whole server is first: a limited entry narrows the same token there.
@@ -150,11 +178,43 @@ func (r revocation) run(ctx context.Context) error {
 	if r.editor.Dry() {
 		return nil
 	}
-	if err := r.wait(ctx); err != nil {
-		return fmt.Errorf("%w\nThe Secrets no longer have the token. The kubelet usually updates the Pods within two minutes", err)
+	switch err := r.wait(ctx); {
+	case errors.Is(err, errRestored):
+		return exit.Errorf(exit.Unhealthy, "%s has restored the token already, so client %s keeps its access.\n%s",
+			r.undone.Writers, r.name, r.undone.Advice)
+	case err != nil:
+		return fmt.Errorf("%w\nThe Secrets no longer have the token. "+
+			"The kubelet usually updates the Pods within two minutes", err)
+	case r.undone.By == change.Controller:
+		return r.tellUndone()
 	}
 	r.tellLeftovers(ctx)
 	return nil
+}
+
+var errRestored = exit.Errorf(exit.Unhealthy, "the token is back in its Secret")
+
+// tellUndone is the result of a revocation that does not last.
+func (r revocation) tellUndone() error {
+	text := fmt.Sprintf("the server refuses the token of client %s, but only until %s restores it.\n%s",
+		r.name, r.undone.Writers, r.undone.Advice)
+	if !r.editor.Force {
+		return exit.Errorf(exit.Unhealthy, "%s", text)
+	}
+	_, err := fmt.Fprintln(r.editor.Streams.ErrOut, "warning: "+text)
+	return err
+}
+
+// checkRemoved returns errRestored if a controller was faster than the kubelet.
+func (r revocation) checkRemoved(ctx context.Context) error {
+	if r.undone.By != change.Controller {
+		return nil
+	}
+	clients, err := r.access.Clients(ctx, r.cluster, r.view.Namespace())
+	if err == nil && len(r.among(clients)) > 0 {
+		return errRestored
+	}
+	return err
 }
 
 // remove the entries from one of the Secrets.
@@ -172,6 +232,9 @@ func (r revocation) wait(ctx context.Context) error {
 	tokens := slices.DeleteFunc(slices.Clone(r.tokens), func(text string) bool { return strings.ContainsFunc(text, unicode.IsControl) })
 	reminder := &reminder{cluster: r.cluster, log: r.editor.Streams.ErrOut}
 	return r.editor.Watch(ctx, r.editor.Timeout, "the token to be refused", func(ctx context.Context) (string, bool, error) {
+		if err := r.checkRemoved(ctx); err != nil {
+			return "", false, err
+		}
 		pods, err := r.serving(ctx)
 		if err != nil {
 			return "", false, err

@@ -5,8 +5,6 @@ import (
 	"encoding/base64"
 	"fmt"
 	"io"
-	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -90,26 +88,13 @@ func (e editor) write(ctx context.Context, secret *corev1.Secret, exists bool, w
 	return e.Write(e.log, object, "created", ": "+wanted.summary, func(dryRun bool) error { return e.Cluster.Create(ctx, object, dryRun) })
 }
 
-// otherWriters notes the tools that manage a Secret, and so can undo a change of the plugin.
-func (e editor) otherWriters(ctx context.Context, name string) ([]string, error) {
+// plan the edit of some keys. A value is only set or nil. The list is empty if the Secret does not exist.
+func (e editor) plan(
+	ctx context.Context, name string, keys map[string]any, caution change.Caution,
+) ([]change.Edit, error) {
 	secret, err := e.Cluster.Find(ctx, cluster.Secret(), e.namespace, name)
 	if secret == nil {
 		return nil, err
 	}
-	var tools []string
-	for _, owner := range secret.GetOwnerReferences() {
-		if owner.Controller != nil && *owner.Controller {
-			tools = append(tools, owner.Kind+" "+owner.Name)
-		}
-	}
-	for _, field := range []string{"data", "stringData"} {
-		writers := change.WritersOf(secret, field)
-		tools = slices.Concat(tools, writers[change.Controller], writers[change.File])
-	}
-	if len(tools) == 0 {
-		return nil, nil
-	}
-	slices.Sort(tools)
-	return []string{fmt.Sprintf("Secret %s is managed by %s, which can undo this change. Change the source of the Secret too.",
-		name, strings.Join(slices.Compact(tools), " and "))}, nil
+	return []change.Edit{{Object: secret, Fields: map[string]any{"data": keys}, Caution: caution}}, nil
 }

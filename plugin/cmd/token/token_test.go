@@ -399,23 +399,74 @@ func TestRevokeRemovesOnlyItsInvalidEntry(t *testing.T) {
 	}
 }
 
-func TestNotes(t *testing.T) {
-	manager := func(name string) change {
-		return func(s *fixture.Server) {
-			s.Edit("Secret", limited, func(u *unstructured.Unstructured) {
-				u.SetManagedFields([]metav1.ManagedFieldsEntry{{Manager: name, FieldsV1: &metav1.FieldsV1{Raw: []byte(`{"f:data":{}}`)}}})
-			})
+// manager has applied the limited token of shop.
+func manager(name string) change {
+	return func(s *fixture.Server) {
+		s.Edit("Secret", limited, func(u *unstructured.Unstructured) {
+			u.SetManagedFields([]metav1.ManagedFieldsEntry{{
+				Manager: name, Operation: metav1.ManagedFieldsOperationApply, FieldsV1: &metav1.FieldsV1{Raw: []byte(`{"f:data":{"f:shop":{}}}`)},
+			}})
+		})
+	}
+}
+
+var generated = setField("Secret", limited, []any{map[string]any{"kind": "ExternalSecret", "name": "vault", "controller": true}}, "metadata", "ownerReferences")
+
+func TestRevocationAgainstGitActsButClaimsNoSuccess(t *testing.T) {
+	s := serve(t, "tokens", manager("kustomize-controller"))
+	got := run(t, s, "revoke shop -y")
+	expect(t, got, exit.Unhealthy, "only until kustomize-controller restores it", "remove the key shop")
+	if _, exists := clients(s)["shop"]; exists || strings.Contains(got.Err, "no longer works") {
+		t.Errorf("want no token, and no lasting result, got:\n%s", got)
+	}
+
+	s = serve(t, "tokens", manager("argocd-controller"))
+	restore := setKey(limited, "shop", string(s.SecretData(limited)["shop"]))
+	s.Fault = func(_ http.ResponseWriter, r *http.Request) bool {
+		if r.Method == http.MethodGet {
+			restore(s)
+		}
+		return false
+	}
+	expect(t, run(t, s, "revoke shop -y"), exit.Unhealthy, "argocd-controller has restored the token already", "remove the key shop")
+}
+
+func TestGeneratedSecretGetsNoToken(t *testing.T) {
+	s := serve(t, "tokens", generated)
+	expect(t, run(t, s, "create app --tenant new --secret app"), exit.Refused, "ExternalSecret vault will undo this change", "set the key app")
+	if changes := s.Changes(); len(changes) > 0 {
+		t.Errorf("want no write, got %v", changes)
+	}
+}
+
+func TestListShowsClientsThatLeftTheManifest(t *testing.T) {
+	s := serve(t, "tokens", setKey(limited, "left", "{token: s3cret-left, tenant: acme}"), manager("argocd-controller"))
+	expect(t, run(t, s, "list"), exit.Fine, "IN-MANIFEST", "kubectl chroma token revoke -n default demo")
+	var list v1.TokenList
+	if err := json.Unmarshal([]byte(run(t, s, "list -o json").Out), &list); err != nil {
+		t.Fatal(err)
+	}
+	got := map[string]bool{}
+	for _, client := range list.Items {
+		if client.Name == "shop" || client.Name == "left" {
+			got[client.Name] = client.NotInManifest
 		}
 	}
-	owner := setField("Secret", limited, []any{map[string]any{"kind": "ExternalSecret", "name": "vault", "controller": true}}, "metadata", "ownerReferences")
-	const managed = "note: Secret " + limited + " is managed by %s, which can undo this change. Change the source of the Secret too."
+	if diff := cmp.Diff(map[string]bool{"shop": false, "left": true}, got); diff != "" {
+		t.Errorf("-want, +got:\n%s", diff)
+	}
+}
+
+func TestNotes(t *testing.T) {
+	const managed = "note: %s this change. For a lasting change, edit the source of secret default/" + limited + ": %s"
 	cases := map[string]struct {
 		changes    []change
 		line, want string
 	}{
-		"GitOps":    {changes: []change{manager("argocd-controller")}, line: "create app --tenant acme", want: fmt.Sprintf(managed, "argocd-controller")},
-		"File":      {changes: []change{manager("helm")}, line: "revoke shop -y", want: fmt.Sprintf(managed, "helm")},
-		"Operator":  {changes: []change{manager("kubectl-edit"), owner}, line: "revoke shop -y", want: fmt.Sprintf(managed, "ExternalSecret vault")},
+		"NewKey":    {changes: []change{manager("argocd-controller")}, line: "create app --tenant acme"},
+		"Program":   {changes: []change{manager("reflector")}, line: "create app --tenant acme", want: fmt.Sprintf(managed, "reflector can undo", "set the key app")},
+		"File":      {changes: []change{manager("helm")}, line: "revoke shop -y", want: fmt.Sprintf(managed, "the next apply of the manifest (helm) undoes", "remove the key shop")},
+		"Forced":    {changes: []change{generated}, line: "revoke shop -y --force-conflicts", want: fmt.Sprintf(managed, "ExternalSecret vault will undo", "remove the key shop")},
 		"User":      {changes: []change{manager("kubectl-create")}, line: "revoke shop -y"},
 		"OtherOne":  {changes: []change{manager("helm")}, line: "create app"},
 		"LastWhole": {changes: []change{setKey(whole, "reader.report", "")}, line: "revoke admin -y", want: "note: no token for the whole server remains: check, history and token create --tenant need one"},

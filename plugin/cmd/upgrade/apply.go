@@ -11,6 +11,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/change"
@@ -23,7 +24,6 @@ type applyOptions struct {
 	change.Options
 	image    string
 	registry bool
-	force    bool
 	backup   bool
 
 	// The other options are for several Chromas.
@@ -71,7 +71,7 @@ others, and then exits with 3.`,
 	_ = command.MarkFlagRequired("image")
 	flags.BoolVar(&o.registry, "check-registry", true, "look for the tag in the registry")
 	flags.BoolVar(&o.backup, "backup", false, "back up first, and stop if the backup fails")
-	flags.BoolVar(&o.force, "force-conflicts", false, "change an image that a controller writes")
+	o.AddForceFlag(flags)
 	o.selection.addFlags(flags, "upgrade")
 	o.selection.joinSelectors(flags)
 	flags.IntVar(&o.parallel, "parallel", 1, "upgrades at a time, after the first")
@@ -116,9 +116,9 @@ func (o *applyOptions) decide(ctx context.Context, v *live.View) (change.Action,
 
 // judge whether the image may change. With a refusal, the check has the reason.
 func (o *applyOptions) judge(ctx context.Context, v *live.View) (v1.UpgradeCheck, error) {
-	if controllers := strings.Join(change.WritersOf(v.Object, "spec", "image")[change.Controller], " and "); controllers != "" && !o.force {
-		return v1.UpgradeCheck{Reason: reasonGitOps}, exit.Errorf(exit.Refused,
-			"%s writes spec.image and would restore the old image, so nothing was changed. Change the image in its source, or use --force-conflicts", controllers)
+	conflicts, err := o.Weigh(imageEdit(v.Object, o.image))
+	if err != nil {
+		return v1.UpgradeCheck{Reason: reasonGitOps}, err
 	}
 	check, err := answer(ctx, o.Cluster, v, question{object: v.Object, image: o.image})
 	if err != nil {
@@ -131,12 +131,12 @@ func (o *applyOptions) judge(ctx context.Context, v *live.View) (v1.UpgradeCheck
 		}
 		return check, exit.With(exit.Refused, errors.New(text))
 	}
+	check.Notes = append(check.Notes, conflicts...)
 	return check, nil
 }
 
 // action that changes an allowed image, unless the API server would refuse the Pod or the registry lacks the tag.
 func (o *applyOptions) action(ctx context.Context, v *live.View, check v1.UpgradeCheck) (change.Action, error) {
-	writers := change.WritersOf(v.Object, "spec", "image")
 	action := change.Action{
 		Explanation: fmt.Sprintf("From %s\nto   %s", check.From, check.To), Notes: check.Notes, Chroma: v.Object,
 		Question: fmt.Sprintf("Replace the server of %s?", change.Name(v.Object)),
@@ -146,7 +146,9 @@ func (o *applyOptions) action(ctx context.Context, v *live.View, check v1.Upgrad
 					return fmt.Errorf("the image was not changed: %w", err)
 				}
 			}
-			err := o.Apply(ctx, intent(v.Object, o.image), len(writers) > 0)
+			err := o.Write(o.Streams.Out, v.Object, "applied", "", func(dryRun bool) error {
+				return applyImage(ctx, o.Cluster, v.Object, o.image, dryRun)
+			})
 			if apierrors.IsConflict(err) {
 				return exit.With(exit.Refused, err)
 			}
@@ -165,10 +167,7 @@ func (o *applyOptions) action(ctx context.Context, v *live.View, check v1.Upgrad
 	if live.IsServing(v.Pod) {
 		action.Explanation += "\n" + v.ClientsDuring(0).Message
 	}
-	if files := strings.Join(writers[change.File], " and "); files != "" {
-		action.Notes = append(action.Notes, fmt.Sprintf("the image comes from a file (%s). Change it there too, or the next apply restores the old image", files))
-	}
-	if controllers := controllersOf(v.Object); controllers != "" && len(writers[change.Controller]) == 0 {
+	if controllers := controllersOf(v.Object, "storage"); controllers != "" && controllersOf(v.Object, "image") == "" {
 		action.Notes = append(action.Notes, controllers+" manages this Chroma. Add spec.image to its source, or the source no longer says which version runs")
 	}
 	for _, check := range []func(context.Context, *live.View) (string, error){o.tryPod, o.findTag} {
@@ -183,9 +182,23 @@ func (o *applyOptions) action(ctx context.Context, v *live.View, check v1.Upgrad
 	return action, nil
 }
 
-// controllersOf a Chroma, also if their manifest omits the image. The storage tells, because Crossplane writes other parts of the spec.
-func controllersOf(object *unstructured.Unstructured) string {
-	return strings.Join(change.WritersOf(object, "spec", "storage")[change.Controller], " and ")
+// controllersOf a field of the spec. Those of the storage manage the Chroma, also if their manifest omits the image.
+func controllersOf(object *unstructured.Unstructured, field string) string {
+	writers := change.WritersOf(object, "spec", field)
+	return strings.Join(append(writers[change.Controller], writers[change.Program]...), " and ")
+}
+
+func imageEdit(of *unstructured.Unstructured, image string) change.Edit {
+	edit := change.SpecEdit(of, "image", image)
+	edit.Caution = change.RefuseInDoubt
+	return edit
+}
+
+// applyImage takes the field from the writers that the command has seen. A writer that has come since is a conflict.
+func applyImage(
+	ctx context.Context, client *cluster.Client, of *unstructured.Unstructured, image string, dryRun bool,
+) error {
+	return client.ForChanges().Apply(ctx, intent(of, image), len(change.WritersOf(of, "spec", "image")) > 0, dryRun)
 }
 
 // intent is the only field that the plugin applies. The UID keeps it from changing another Chroma of the same name.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/internal/finding"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/factory"
@@ -37,7 +38,7 @@ func newCheck(f factory.Factory) *cobra.Command {
 		Long: `Check whether an image can run on the data, with the function's own rules. The command changes nothing.
 
 Without a name, the command checks all Chromas of the namespace. With --filename, it checks each Chroma in the files as it
-would be after kubectl apply.`,
+would be after the next apply. The API server checks these files too, in a dry run.`,
 		Example: `  kubectl chroma upgrade check demo --image 1.5.9
 
   # The whole cluster, or a part of it
@@ -94,6 +95,7 @@ func (o *checkOptions) run(ctx context.Context) error {
 	if o.name != "" && errs[0] != nil {
 		return errs[0]
 	}
+	list.Items = slices.DeleteFunc(list.Items, func(item v1.UpgradeCheck) bool { return item.Name == "" })
 	if err := o.print(list); err != nil {
 		return err
 	}
@@ -106,14 +108,32 @@ func (o *checkOptions) run(ctx context.Context) error {
 	return nil
 }
 
+// check returns an empty result for the file of a distributed Chroma that the API server accepts.
 func (o *checkOptions) check(ctx context.Context, q question) (v1.UpgradeCheck, error) {
-	out := v1.UpgradeCheck{Namespace: q.object.GetNamespace(), Name: q.object.GetName(), From: live.Text(q.object, "status", "image"), To: q.image}
-	object, err := q.read(ctx, o.client)
-	if err == nil {
+	out := v1.UpgradeCheck{
+		Namespace: q.object.GetNamespace(), Name: q.object.GetName(),
+		From: live.Text(q.object, "status", "image"), To: q.image,
+	}
+	object, tried, err := q.read(ctx, o.client)
+	switch {
+	case err != nil:
+	case tried.refusal != "":
+		out.From, out.To = live.Text(object, "status", "image"), specImage(object)
+		out.Reason, out.Message = string(finding.WriteRefused), tried.refusal
+	case q.isFile && isDistributed(object) && tried.skipped == "":
+		return v1.UpgradeCheck{}, nil
+	case q.isFile && isDistributed(object):
+		out.Allowed = true
+	default:
+		q.removed = tried.removed
 		var view *live.View
-		if view, err = live.Basis(ctx, o.client, object, o.factory.Now()); err == nil {
+		view, err = live.Basis(ctx, o.client, object, o.factory.Now())
+		if err == nil {
 			out, err = answer(ctx, o.client, view, q)
 		}
+	}
+	if tried.skipped != "" {
+		out.Notes = append(out.Notes, tried.skipped)
 	}
 	if err != nil {
 		err = fmt.Errorf("cannot check %s: %w", change.Name(q.object), err)

@@ -15,7 +15,6 @@ import (
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
-	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/job/backups"
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
@@ -213,7 +212,7 @@ func (f *fleet) upgrade(ctx context.Context, m *member) {
 func (f *fleet) replaceServer(ctx context.Context, m *member, v *live.View) {
 	m.set(v1.UpgradeStarted, "", "") // An interrupted write may take effect.
 	_, _ = fmt.Fprintln(f.outputOf(m), "changing the image to", m.To)
-	switch err := f.Cluster.Apply(ctx, intent(v.Object, m.To), len(change.WritersOf(v.Object, "spec", "image")) > 0, false); {
+	switch err := applyImage(ctx, f.Cluster, v.Object, m.To, false); {
 	case err == nil:
 		f.await(ctx, m, v1.UpgradeUpgraded)
 	case ctx.Err() == nil:

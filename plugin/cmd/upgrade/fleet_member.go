@@ -178,7 +178,7 @@ func (f *fleet) try(ctx context.Context, m *member, v *live.View) {
 		m.reject(check.Reason, err)
 		return
 	}
-	if controllers := controllersOf(v.Object); controllers != "" && !f.force {
+	if controllers := controllersOf(v.Object, "storage"); controllers != "" && !f.Force {
 		m.reject(reasonGitOps, exit.Errorf(exit.Refused,
 			"%s manages this Chroma, so nothing was changed. Add spec.image to its source, or use --force-conflicts", controllers))
 		return
@@ -229,7 +229,7 @@ func (f *fleet) cautions(v *live.View, check v1.UpgradeCheck) []string {
 
 // single has the options that upgrade one member, as if the user had named it. The fleet itself asks the registry, and backs up.
 func (f *fleet) single(m *member, output io.Writer) *applyOptions {
-	one := &applyOptions{Options: f.Options, image: m.To, force: f.force}
+	one := &applyOptions{Options: f.Options, image: m.To}
 	one.Streams.Out, one.Streams.ErrOut = output, output
 	return one
 }

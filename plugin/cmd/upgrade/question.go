@@ -23,18 +23,25 @@ type question struct {
 	isFile bool
 	// image wanted. Empty: the one in the spec, or the default.
 	image string
+	// removed is a JSON merge patch with the fields that the file no longer has.
+	removed map[string]any
 }
 
-// read the Chroma as it would be with the file.
-func (q question) read(ctx context.Context, client *cluster.Client) (*unstructured.Unstructured, error) {
+// read the Chroma as it would be with the file, and what the API server says about that file.
+func (q question) read(ctx context.Context, client *cluster.Client) (*unstructured.Unstructured, dryRun, error) {
 	if !q.isFile {
-		return q.object, nil
+		return q.object, dryRun{}, nil
 	}
 	found, err := client.Find(ctx, cluster.Chroma(), q.object.GetNamespace(), q.object.GetName())
-	if err != nil || found == nil {
-		return q.object, err
+	if err != nil {
+		return nil, dryRun{}, err
 	}
-	return found, q.apply(found)
+	tried, err := tryFile(ctx, client, q.object, found)
+	if err != nil || found == nil {
+		return q.object, tried, err
+	}
+	q.removed = tried.removed
+	return found, tried, q.apply(found)
 }
 
 // apply what the question asks about to a Chroma or its composite: the image, or the spec of a file and the annotations that
@@ -54,11 +61,12 @@ func (q question) apply(to *unstructured.Unstructured) error {
 			return fmt.Errorf("cannot change the image of %s: %w", to.GetName(), err)
 		}
 	}
-	to.Object = release.Overlay(to.Object, changes.Object)
+	to.Object = release.Overlay(release.Overlay(to.Object, q.removed), changes.Object)
 	return nil
 }
 
-// questions about one Chroma, about those in files, or about all. Distributed ones have no image: a note names each.
+// questions about one Chroma, about those in files, or about all. Distributed ones have no image, so only the API
+// server checks their files.
 func (o *checkOptions) questions(ctx context.Context) (out []question, notes []string, err error) {
 	var objects []*unstructured.Unstructured
 	isFile := len(o.filenames) > 0
@@ -71,7 +79,11 @@ func (o *checkOptions) questions(ctx context.Context) (out []question, notes []s
 	default:
 		objects, err = o.selection.list(ctx, o.client, o.namespace)
 	}
-	objects, notes = singleNodes(objects, "is not checked")
+	if isFile {
+		_, notes = singleNodes(objects, "is only checked by the API server")
+	} else {
+		objects, notes = singleNodes(objects, "is not checked")
+	}
 	for _, object := range objects {
 		out = append(out, question{object: object, isFile: isFile, image: o.image})
 	}

@@ -49,6 +49,7 @@ interruption, run the same command.`,
 	command.Flags().BoolVar(&o.empty, "new", false, "start with an empty PVC")
 	command.Flags().StringVar(&o.retained, "volume", "", "`name` of a retained PersistentVolume to return to")
 	command.Flags().DurationVar(&o.Timeout, "timeout", 0, "how long each step of --volume waits; 0 means no limit")
+	o.AddForceFlag(command.Flags())
 	command.MarkFlagsMutuallyExclusive("new", "volume")
 	return command
 }
@@ -93,10 +94,7 @@ func (o *acceptOptions) decide(ctx context.Context, v *live.View) (change.Action
 		action.Explanation += fmt.Sprintf("\nFound: PVC %s, UID %s, created %s, version %s", pvc, value, found.Created, openedBy(found.Product, found.Version, found.Unknown))
 		action.Question = fmt.Sprintf("Use this PVC for %s?", name)
 	}
-	action.Write = func(ctx context.Context) error {
-		return o.Annotate(ctx, v.Object, map[string]any{o.keyFor(v): value})
-	}
-	return action, nil
+	return o.WithEdit(action, change.AnnotationEdit(v.Object, map[string]any{o.keyFor(v): value})), nil
 }
 
 // keyFor the function that wrote the status. Earlier releases know only one name of the PVC's UID, and one annotation.

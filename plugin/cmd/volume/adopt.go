@@ -33,6 +33,7 @@ The command refuses a PVC that is in use, because two servers on one volume dama
 		},
 	}
 	o.AddFlags(command.Flags())
+	o.AddForceFlag(command.Flags())
 	return command
 }
 
@@ -66,14 +67,10 @@ func Adopt(ctx context.Context, o *change.Options, name string) (change.Action, 
 		owner := pvc.GetOwnerReferences()[0]
 		return refuse("it is deleted together with its owner, %s %s. Remove metadata.ownerReferences first", owner.Kind, owner.Name)
 	}
-	return change.Action{
+	labels := map[string]any{chroma.LabelChroma: of, chroma.LabelManagedBy: chroma.ManagedByOperator}
+	return o.WithEdit(change.Action{
 		UID: pvc.GetUID(), Notes: notes,
 		Question: fmt.Sprintf("Let a new Chroma %s/%s use the data of PVC %s?", namespace, of, name),
-		Write: func(ctx context.Context) error {
-			return o.Merge(ctx, pvc, map[string]any{"metadata": map[string]any{"labels": map[string]any{
-				chroma.LabelChroma: of, chroma.LabelManagedBy: chroma.ManagedByOperator,
-			}}})
-		},
-		Next: fmt.Sprintf("create a Chroma %s in namespace %s", of, namespace),
-	}, nil
+		Next:     fmt.Sprintf("create a Chroma %s in namespace %s", of, namespace),
+	}, change.Edit{Object: pvc, Fields: map[string]any{"metadata": map[string]any{"labels": labels}}}), nil
 }

@@ -222,7 +222,9 @@ func Commands() []Command {
 		{"uninstall", uninstall()},
 		{"upgrade apply", upgrading(decided(append(deciding(), patch, need("create", "", "pods"), like("create", "batch", "jobs"),
 			like("get", "batch", "jobs"), like("list", "", "events"), like("list", groupChroma, "chromas"))))},
-		{"upgrade check", both(upgrading(decided(deciding())), []Rule{like("list", groupChroma, "chromas")})},
+		{"upgrade check", both(upgrading(decided(deciding())), []Rule{
+			like("list", groupChroma, "chromas"), like("patch", groupChroma, "chromas"),
+		})},
 		{"upgrade plan", both(append(upgrading(decided(deciding())), like("list", groupChroma, "chromas")), vald())},
 		{"wake", firm(append(reading(), patch), getXChromas)},
 		{"version", []Rule{like("list", groupPackages, "functions")}},
