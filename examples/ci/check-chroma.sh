@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # check-chroma.sh FOLDER [FLAG...]: lints each Chroma and ValdOperatorRelease in FOLDER. It then lets Crossplane's CLI print and
-# validate the objects that they have when they are ready. The flags are those of kubectl chroma lint, like -R and --input.
+# validate the objects that they have when they are ready. The flags are -R, --input, --composition and --claims.
 #
 # With Docker, set CHROMA_FUNCTION to the package of the function that you have installed. The script then builds nothing,
 # and needs crossplane and kubectl-chroma.

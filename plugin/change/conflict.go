@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -104,18 +103,23 @@ func leavesOf(fields map[string]any) (paths [][]string) {
 // undoersOf a new value are the writers whose manifest has another one.
 func undoersOf(object *unstructured.Unstructured, path []string, value any) map[Writer][]string {
 	all := map[Writer][]string{}
-	add := func(path ...string) {
-		for kind, names := range WritersOf(object, path...) {
-			all[kind] = append(all[kind], names...)
-		}
-	}
+	add := func(kind Writer, manager string) { all[kind] = append(all[kind], nameOf(manager, object)) }
+	clients := clientSideAppliers(object)
 	for _, spelling := range spellings(object, path) {
-		if !reflect.DeepEqual(valueAt(object.Object, path), value) {
-			add(spelling...)
-		}
-		// An apply on the client does not become the manager of a field that has its value already.
+		// An apply on the client also manages defaults and keys that it has dropped, so only its manifest counts.
 		if applied := valueAt(LastApplied(object), spelling); applied != nil && !reflect.DeepEqual(applied, value) {
-			add("metadata", "annotations", corev1.LastAppliedConfigAnnotation)
+			for _, manager := range clients {
+				add(kindOf(manager), manager)
+			}
+		}
+		for _, owner := range previous.Owners(object, spelling...) {
+			kind := kindOf(owner.Manager)
+			if kind == Controller && !appliesOnServer(object, owner.Manager) { // Its manifest is unknown.
+				kind = Program
+			}
+			if !slices.Contains(clients, owner.Manager) && !reflect.DeepEqual(valueAt(object.Object, path), value) {
+				add(kind, owner.Manager)
+			}
 		}
 	}
 	if !isSecretData(object, path) {

@@ -32,11 +32,11 @@ func owns(manager, fields string) string {
 	return `managedFields: [{manager: ` + manager + `, operation: Apply, fieldsV1: ` + fields + `}]`
 }
 
-// appliedByClient is the metadata after Argo CD has applied a manifest that changed no value.
-func appliedByClient(manifest string) string {
+// appliedByClient is the metadata after Argo CD has applied a manifest, and manages some more fields.
+func appliedByClient(manifest string, fields ...string) string {
 	const key = "kubectl.kubernetes.io/last-applied-configuration"
 	return `annotations: {` + key + `: '` + manifest + `'}, managedFields: [{manager: argocd-controller, operation: Update, ` +
-		`fieldsV1: {"f:metadata": {"f:annotations": {"f:` + key + `": {}}}}}]`
+		`fieldsV1: {"f:metadata": {"f:annotations": {"f:` + key + `": {}}}, ` + strings.Join(fields, "") + `}}]`
 }
 
 const (
@@ -54,18 +54,21 @@ func TestWhoUndoesAnEdit(t *testing.T) {
 		object, fields string
 		want           Conflict
 	}{
-		"Nobody":       {chromaWith(""), wake, Conflict{}},
-		"User":         {chromaWith(owns("kubectl-edit", hibernate)), wake, Conflict{}},
-		"OldPlugin":    {chromaWith(owns("kubectl-chroma", hibernate)), wake, Conflict{}},
-		"OtherField":   {chromaWith(owns("kustomize-controller", `{"f:spec": {"f:image": {}}}`)), wake, Conflict{}},
-		"SameValue":    {chromaWith(owns("kustomize-controller", hibernate)), `{spec: {hibernate: true}}`, Conflict{}},
-		"Flux":         {chromaWith(owns("kustomize-controller", hibernate)), wake, Conflict{Controller, "kustomize-controller", toWake}},
-		"File":         {chromaWith(owns("helm", hibernate)), wake, Conflict{File, "helm", toWake}},
-		"Unknown":      {chromaWith(owns("scheduler", hibernate)), wake, Conflict{Program, "scheduler", toWake}},
-		"Parent":       {chromaWith(parent + owns(composer, hibernate)), wake, Conflict{Controller, "the Composition of VectorStore shop", toWake}},
-		"ParentOmits":  {chromaWith(parent + owns(composer, `{"f:spec": {"f:image": {}}}`)), wake, Conflict{}},
-		"CommittedToo": {chromaWith(appliedByClient(`{"spec":{"hibernate":true}}`)), wake, Conflict{Controller, "argocd-controller", toWake}},
-		"BackToGit":    {chromaWith(appliedByClient(`{"spec":{"hibernate":false}}`)), wake, Conflict{}},
+		"Nobody":          {chromaWith(""), wake, Conflict{}},
+		"User":            {chromaWith(owns("kubectl-edit", hibernate)), wake, Conflict{}},
+		"OldPlugin":       {chromaWith(owns("kubectl-chroma", hibernate)), wake, Conflict{}},
+		"OtherField":      {chromaWith(owns("kustomize-controller", `{"f:spec": {"f:image": {}}}`)), wake, Conflict{}},
+		"SameValue":       {chromaWith(owns("kustomize-controller", hibernate)), `{spec: {hibernate: true}}`, Conflict{}},
+		"Flux":            {chromaWith(owns("kustomize-controller", hibernate)), wake, Conflict{Controller, "kustomize-controller", toWake}},
+		"File":            {chromaWith(owns("helm", hibernate)), wake, Conflict{File, "helm", toWake}},
+		"Unknown":         {chromaWith(owns("scheduler", hibernate)), wake, Conflict{Program, "scheduler", toWake}},
+		"Parent":          {chromaWith(parent + owns(composer, hibernate)), wake, Conflict{Controller, "the Composition of VectorStore shop", toWake}},
+		"ParentOmits":     {chromaWith(parent + owns(composer, `{"f:spec": {"f:image": {}}}`)), wake, Conflict{}},
+		"CommittedToo":    {chromaWith(appliedByClient(`{"spec":{"hibernate":true}}`)), wake, Conflict{Controller, "argocd-controller", toWake}},
+		"BackToGit":       {chromaWith(appliedByClient(`{"spec":{"hibernate":false}}`)), wake, Conflict{}},
+		"Default":         {chromaWith(appliedByClient(`{"spec":{}}`, `"f:spec": {"f:hibernate": {}}`)), wake, Conflict{}},
+		"UnknownManifest": {chromaWith(strings.Replace(owns("helm-controller", hibernate), "Apply", "Update", 1)), wake, Conflict{Program, "helm-controller", toWake}},
+		"DroppedKey":      {secretWith(appliedByClient(`{"stringData":{"blog":"a"}}`, `"f:data": {"f:shop": {}}`)), revoke, Conflict{}},
 		"Annotation": {
 			chromaWith(`annotations: {a.org/allow: "true"}, ` + owns("argocd-controller", `{"f:metadata": {"f:annotations": {"f:a.org/allow": {}}}}`)),
 			`{metadata: {annotations: {a.org/allow: null, a.org/other: null}}}`,

@@ -82,12 +82,31 @@ func ServerSideApplier(object *unstructured.Unstructured) string {
 	var last metav1.ManagedFieldsEntry
 	for _, entry := range object.GetManagedFields() {
 		kind := kindOf(entry.Manager)
-		applies := entry.Operation == metav1.ManagedFieldsOperationApply && entry.Subresource == ""
-		if applies && (kind == File || kind == Controller) && !entry.Time.Before(last.Time) {
+		if isApply(entry) && (kind == File || kind == Controller) && !entry.Time.Before(last.Time) {
 			last = entry
 		}
 	}
 	return last.Manager
+}
+
+func isApply(entry metav1.ManagedFieldsEntry) bool {
+	return entry.Operation == metav1.ManagedFieldsOperationApply && entry.Subresource == ""
+}
+
+func appliesOnServer(object *unstructured.Unstructured, manager string) bool {
+	return slices.ContainsFunc(object.GetManagedFields(), func(entry metav1.ManagedFieldsEntry) bool {
+		return entry.Manager == manager && isApply(entry)
+	})
+}
+
+// clientSideAppliers are the field managers whose manifest is LastApplied.
+func clientSideAppliers(object *unstructured.Unstructured) (managers []string) {
+	for _, owner := range previous.Owners(object, "metadata", "annotations", corev1.LastAppliedConfigAnnotation) {
+		if !appliesOnServer(object, owner.Manager) {
+			managers = append(managers, owner.Manager)
+		}
+	}
+	return managers
 }
 
 // LastApplied is the manifest of the last apply on a client, as by kubectl and Argo CD. It is nil without one.

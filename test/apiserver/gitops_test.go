@@ -54,7 +54,7 @@ func TestUpgradeCheckRefusesWhatAPIServerWould(t *testing.T) {
 		"wrong-type":       {plain, plain + `,"hibernate":"yes"`, exit.Refused, "hibernate"},
 		"new":              {"", plain, exit.Fine, ""},
 		"new-without-size": {"", `"storage":{}`, exit.Refused, "size"},
-		"distributed":      {distributed, distributed, exit.Fine, "only checked by the API server"},
+		"distributed":      {distributed, distributed, exit.Fine, "The API server accepts its file"},
 		"other-mode":       {plain, distributed, exit.Refused, "mode"},
 	} {
 		for _, onServer := range []bool{false, true} {
@@ -86,6 +86,13 @@ func TestCommandsBesideGit(t *testing.T) {
 		want(t, s.run(t, "wake", manager, "--force-conflicts"), exit.Fine, "note: "+manager+" will undo this change")
 		want(t, s.run(t, "delete", manager, "--delete-data", "--dry-run=client"), exit.Fine, "remove the object")
 	}
+}
+
+// An apply on the client also manages the defaults, but never restores them.
+func TestDefaultIsNoConflict(t *testing.T) {
+	s := start(t)
+	s.sync(t, "argocd-controller", manifestOf("demo", `"storage":{"size":"1Gi"}`), false)
+	want(t, s.run(t, "delete", "demo", "--delete-data", "-y"), exit.Fine, "deleted")
 }
 
 func TestImageOfReleasedPluginStaysChangeable(t *testing.T) {

@@ -35,13 +35,22 @@ func (o *restoreOptions) restoreInto(ctx context.Context, snapshot string) error
 	o.Follow = false // The action itself waits.
 	return o.Run(ctx, func(ctx context.Context) (change.Action, error) {
 		v, err := o.readTarget(ctx, snapshot)
-		switch {
-		case err != nil:
+		if err != nil {
 			return change.Action{}, err
-		case o.cancel:
-			return o.decideCancel(v), nil
 		}
-		return o.decideInto(ctx, v, snapshot)
+		// A sync would overwrite the request. The refusal must come before a volume is touched.
+		notes, err := o.Weigh(change.AnnotationEdit(v.Object, map[string]any{chroma.AnnotationRestore: nil}))
+		if err != nil {
+			return change.Action{}, err
+		}
+		var action change.Action
+		if o.cancel {
+			action = o.decideCancel(v)
+		} else {
+			action, err = o.decideInto(ctx, v, snapshot)
+		}
+		action.Notes = append(action.Notes, notes...)
+		return action, err
 	})
 }
 

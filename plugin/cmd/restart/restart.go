@@ -57,6 +57,7 @@ settings of its own release. To restart only one component, use kubectl rollout 
 		}
 		return o.server(ctx, v)
 	})
+	o.AddForceFlag(command.Flags())
 	o.AddFollowFlags(command.Flags())
 	return command
 }

@@ -21,9 +21,8 @@ func (o *options) tiers(ctx context.Context, v *live.View) (change.Action, error
 	}
 	v.ReadFrontend(ctx, o.Cluster)
 	request := map[string]any{chroma.AnnotationRestart: o.Now().UTC().Format(time.RFC3339Nano)}
-	return change.Action{
+	return o.WithEdit(change.Action{
 		Chroma: v.Object, Explanation: v.ClientsDuring(0).Message,
 		Question: fmt.Sprintf("Restart all components of %s, tier by tier?", name),
-		Write:    func(ctx context.Context) error { return o.Annotate(ctx, v.Object, request) },
-	}, nil
+	}, change.AnnotationEdit(v.Object, request)), nil
 }

@@ -1,6 +1,7 @@
 package root_test
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/labels"
 
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -30,6 +32,26 @@ func TestComposedChromaShowsItsObjects(t *testing.T) {
 	alone := status("demo")
 	if diff := cmp.Diff(alone, status("shop")); diff != "" || !strings.Contains(alone, "StatefulSet") {
 		t.Errorf("want the objects in:\n%s\n-alone, +with a parent:\n%s", alone, diff)
+	}
+}
+
+func TestConflictComesBeforeAnyWrite(t *testing.T) {
+	skip.Slow(t)
+	for line, tc := range map[string]struct{ state, annotation string }{
+		"restore latest --into demo --replace": {"backup", chroma.AnnotationRestore},
+		"restore --cancel --into demo":         {"backup", chroma.AnnotationRestore},
+		"restart demo":                         {"distributed-ready", chroma.AnnotationRestart},
+	} {
+		server := fixture.Serve(t, fixture.Load(t, tc.state)...)
+		set("Chroma", "demo", fmt.Sprintf(`metadata: {annotations: {%s: "{}"}, managedFields: [{manager: kustomize-controller, `+
+			`operation: Apply, fieldsV1: {"f:metadata": {"f:annotations": {"f:%[1]s": {}}}}}]}`, tc.annotation))(server)
+		got := fixture.Run(t, server, "", strings.Fields(line+" -n default")...)
+		if got.Code != exit.Refused || !strings.Contains(got.Err, "--force-conflicts") || len(server.Changes()) > 0 {
+			t.Errorf("%s: want a refusal, got %v and:\n%s", line, server.Changes(), got)
+		}
+		if got := fixture.Run(t, server, "", strings.Fields(line+" -n default --force-conflicts --dry-run client")...); !strings.Contains(got.Err, "note: kustomize-controller will undo") {
+			t.Errorf("%s with the advised flag: want a note, got:\n%s", line, got)
+		}
 	}
 }
 

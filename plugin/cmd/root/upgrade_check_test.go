@@ -206,8 +206,8 @@ func TestCheckOfFiles(t *testing.T) {
 		"NoImage":     {reason: "A file without an image asks for the default that the Chroma keeps.", files: []string{demo("", "storage: {size: 10Gi}")}, want: map[string]verdict{"demo": {true, "NotBlocked", repository + "1.5.9"}}},
 		"New":         {reason: "One that is not there yet has no data.", files: []string{header + "metadata: {name: next}\nspec: {storage: {size: 1Gi}}\n"}, want: map[string]verdict{"next": {true, "NotBlocked", repository + "1.5.9"}}},
 		"Flag":        {reason: "The flag goes before the files.", files: []string{demo("", "image: '"+repository+"1.5.9'")}, args: []string{"--image", repository + "1.5.8"}, code: exit.Refused, want: map[string]verdict{"demo": {false, "Downgrade", repository + "1.5.8"}}},
-		"Distributed": {reason: "A distributed Chroma in the folder is left out, and the others are checked.", files: []string{distributed, demo("", "image: '"+repository+"1.5.9'")}, want: map[string]verdict{"demo": {true, "NotBlocked", repository + "1.5.9"}}, note: "default/vectors is only checked by the API server"},
-		"OnlyThat":    {reason: "A folder of distributed ones has nothing to check, which is no error.", files: []string{distributed}, want: map[string]verdict{}, note: "default/vectors is only checked by the API server"},
+		"Distributed": {reason: "A distributed Chroma in the folder is left out, and the others are checked.", files: []string{distributed, demo("", "image: '"+repository+"1.5.9'")}, want: map[string]verdict{"demo": {true, "NotBlocked", repository + "1.5.9"}}, note: "default/vectors is not checked"},
+		"OnlyThat":    {reason: "A folder of distributed ones has nothing to check, which is no error.", files: []string{distributed}, want: map[string]verdict{}, note: "default/vectors is not checked"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -33,7 +33,7 @@ this token from both Secrets of spec.access, also under another name.
 
 The data of the client stays. So does the Secret that token create --secret wrote: the command prints how to delete it.
 
-If the token comes from Git or from another object, the command still revokes it at once. But that tool restores the token,
+If the token comes from Git or from another object, the command still removes it at once. But that tool restores the token,
 so the command prints the change to commit, and exits with 4.`,
 		Example: `  kubectl chroma token revoke demo shop
 

@@ -1,6 +1,7 @@
 package upgrade
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -95,7 +96,13 @@ func (o *checkOptions) run(ctx context.Context) error {
 	if o.name != "" && errs[0] != nil {
 		return errs[0]
 	}
-	list.Items = slices.DeleteFunc(list.Items, func(item v1.UpgradeCheck) bool { return item.Name == "" })
+	isNote := func(item v1.UpgradeCheck) bool { return item.Name == "" }
+	for _, item := range list.Items {
+		if isNote(item) {
+			list.Notes = append(list.Notes, item.Notes...)
+		}
+	}
+	list.Items = slices.DeleteFunc(list.Items, isNote)
 	if err := o.print(list); err != nil {
 		return err
 	}
@@ -108,7 +115,7 @@ func (o *checkOptions) run(ctx context.Context) error {
 	return nil
 }
 
-// check returns an empty result for the file of a distributed Chroma that the API server accepts.
+// check returns only a note for the file of a distributed Chroma, unless the API server refuses it.
 func (o *checkOptions) check(ctx context.Context, q question) (v1.UpgradeCheck, error) {
 	out := v1.UpgradeCheck{
 		Namespace: q.object.GetNamespace(), Name: q.object.GetName(),
@@ -120,10 +127,10 @@ func (o *checkOptions) check(ctx context.Context, q question) (v1.UpgradeCheck, 
 	case tried.refusal != "":
 		out.From, out.To = live.Text(object, "status", "image"), specImage(object)
 		out.Reason, out.Message = string(finding.WriteRefused), tried.refusal
-	case q.isFile && isDistributed(object) && tried.skipped == "":
-		return v1.UpgradeCheck{}, nil
 	case q.isFile && isDistributed(object):
-		out.Allowed = true
+		why := "it is distributed, and has a version instead of an image. " +
+			cmp.Or(tried.skipped, "The API server accepts its file")
+		return v1.UpgradeCheck{Notes: []string{out.Namespace + "/" + out.Name + " is not checked: " + why}}, nil
 	default:
 		q.removed = tried.removed
 		var view *live.View

@@ -10,6 +10,7 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/jsonmergepatch"
 
@@ -45,11 +46,13 @@ func tryFile(ctx context.Context, client *cluster.Client, file, existing *unstru
 		return dryRun{}, err
 	// The same commit can create the namespace.
 	case apierrors.IsNotFound(err), apierrors.IsForbidden(err) && strings.Contains(err.Error(), `" in API group "`):
-		return dryRun{skipped: "the API server has not checked the file: " + status.Error()}, nil
+		return dryRun{skipped: "The API server has not checked the file: " + status.Error()}, nil
 	// For an unknown field or a wrong type, a server-side apply answers 500.
 	case apierrors.IsInvalid(err), apierrors.IsBadRequest(err), apierrors.IsForbidden(err),
 		strings.HasPrefix(status.Error(), "failed to create typed patch object"):
-		return dryRun{refusal: "The API server refuses the file: " + status.Error()}, nil
+		// Before this text, the API server quotes the whole object.
+		_, unknownFields, _ := strings.Cut(status.Error(), "strict decoding error: ")
+		return dryRun{refusal: "The API server refuses the file: " + cmp.Or(unknownFields, status.Error())}, nil
 	}
 	return dryRun{}, err
 }
@@ -61,6 +64,8 @@ func patchFor(file, existing *unstructured.Unstructured) (manager string, _ type
 		unstructured.RemoveNestedField(wanted.Object, "metadata", field) // The file can be from kubectl get.
 	}
 	delete(wanted.Object, "status")
+	// Without the empty map, the patch would also remove the annotations of others.
+	wanted.SetAnnotations(labels.Merge(wanted.GetAnnotations(), nil))
 	patch, err = wanted.MarshalJSON()
 	if err != nil || existing == nil {
 		return cluster.Manager, types.ApplyPatchType, patch, err

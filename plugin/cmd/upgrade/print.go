@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/finding"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/preview/trace"
 	"github.com/function-chroma/function-chroma/plugin/terminal"
@@ -85,6 +86,9 @@ func (o *checkOptions) print(list v1.UpgradeCheckList) error {
 		row := terminal.Plain(item.Namespace, item.Name, terminal.Dash(path.Base(item.From)), verdict, terminal.Dash(item.Reason), format)
 		row[3].Paint = paint
 		rows, notes = append(rows, row), append(notes, item.Notes...)
+		if item.Reason == string(finding.WriteRefused) { // Only the message has the cause.
+			notes = append(notes, item.Namespace+"/"+item.Name+": "+terminal.Escape(item.Message))
+		}
 	}
 	if err := terminal.Table(streams.Out, rows); err != nil {
 		return err

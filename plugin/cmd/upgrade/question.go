@@ -79,9 +79,7 @@ func (o *checkOptions) questions(ctx context.Context) (out []question, notes []s
 	default:
 		objects, err = o.selection.list(ctx, o.client, o.namespace)
 	}
-	if isFile {
-		_, notes = singleNodes(objects, "is only checked by the API server")
-	} else {
+	if !isFile {
 		objects, notes = singleNodes(objects, "is not checked")
 	}
 	for _, object := range objects {

@@ -65,8 +65,8 @@ func (o *acceptOptions) decideReturn(ctx context.Context, v *live.View) (change.
 		Explanation: strings.Join(append([]string{replace.LastWritesOf(v).String()}, c.newer.Fate()...), "\n"),
 		Question:    fmt.Sprintf("Return %s to the data on PersistentVolume %s?", name, o.retained),
 		Write:       c.run,
-		// The server stops before this write, so a refusal must come first.
-		Edits: []change.Edit{change.AnnotationEdit(v.Object, map[string]any{o.keyFor(v): nil})},
+		// The server stops before these writes, so a refusal must come first.
+		Edits: []change.Edit{change.AnnotationEdit(v.Object, map[string]any{o.keyFor(v): nil, chroma.AnnotationRestore: nil})},
 	}, c.checkPermissions(ctx)
 }
 
