@@ -91,22 +91,23 @@ func TestWhoUndoesAnEdit(t *testing.T) {
 }
 
 func TestOnlyCertainConflictIsRefused(t *testing.T) {
-	for caution, want := range map[Caution]string{
-		RefuseIfUndone: "note note refusal", RefuseInDoubt: "note refusal refusal", NeverRefuse: "note note note",
+	const note, refusal = "note", "refusal"
+	for caution, want := range map[Caution][]string{
+		RefuseIfUndone: {note, note, refusal}, RefuseInDoubt: {note, refusal, refusal}, NeverRefuse: {note, note, note},
 	} {
-		for force, want := range map[bool]string{false: want, true: "note note note"} {
+		for force, want := range map[bool][]string{false: want, true: {note, note, note}} {
 			var got []string
 			for _, manager := range []string{"helm", "scheduler", "argocd-controller"} {
 				edit := SpecEdit(&unstructured.Unstructured{Object: parse(t, chromaWith(owns(manager, hibernate)))}, "hibernate", false)
 				edit.Caution = caution
 				switch notes, err := (&Options{Force: force}).Weigh(edit); {
 				case exit.CodeOf(err) == exit.Refused:
-					got = append(got, "refusal")
+					got = append(got, refusal)
 				case len(notes) == 1:
-					got = append(got, "note")
+					got = append(got, note)
 				}
 			}
-			if diff := cmp.Diff(want, strings.Join(got, " ")); diff != "" {
+			if diff := cmp.Diff(want, got); diff != "" {
 				t.Errorf("caution %d, force %t: -want, +got:\n%s", caution, force, diff)
 			}
 		}

@@ -38,8 +38,8 @@ that it composed, and those that provider-kubernetes created from them. The same
 The simulated cluster has one node, a StorageClass whose volumes can grow, and every image. The agent has the image
 of this release, unless the settings have agent.image.
 
-With --for-crossplane, the command writes one folder for each object, and prints the folders. With their files, crossplane
-composition render shows the same objects. The files have no value of a Secret.
+With --for-crossplane, the command writes one folder for each object, and prints the folders. With their files,
+crossplane composition render shows the same objects. The files have no value of a Secret.
 
 ` + render.InputHelp + "\n\n" + manifest.Limits(),
 		Example: `  kubectl chroma render chroma.yaml                      # the objects

@@ -78,11 +78,11 @@ func (c Case) files() (map[string][]byte, error) {
 func (c Case) composition(file string) ([]byte, error) {
 	text, err := apis.Files().ReadFile(file)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("cannot read %s: %w", file, err)
 	}
 	composition := &unstructured.Unstructured{}
 	if err := yaml.Unmarshal(text, &composition.Object); err != nil {
-		return nil, err
+		return nil, fmt.Errorf("cannot decode %s: %w", file, err)
 	}
 	input := map[string]any{"apiVersion": "chroma.fn.crossplane.io/v1beta1", "kind": "Input"}
 	maps.Copy(input, c.Settings)
@@ -90,7 +90,7 @@ func (c Case) composition(file string) ([]byte, error) {
 	for step := range store.Items(composition, "spec", "pipeline") {
 		step["input"] = input
 	}
-	return yaml.Marshal(composition.Object)
+	return encode(composition)
 }
 
 // encode objects as YAML documents. Of a Secret, only a public certificate stays.
@@ -102,7 +102,7 @@ func encode(objects ...*unstructured.Unstructured) ([]byte, error) {
 		}
 		text, err := yaml.Marshal(object.Object)
 		if err != nil {
-			return nil, err
+			return nil, fmt.Errorf("cannot encode %s %s: %w", object.GetKind(), object.GetName(), err)
 		}
 		documents = append(documents, text)
 	}
