@@ -99,8 +99,8 @@ func (s *scene) explainsUnschedulableBackup() {
 	setResources("null") // The Job keeps its request. The change also saves the wait for the next reconciliation.
 	message := s.waitCondition("demo", "BackupReady", "False", "BackupCannotStart")
 	s.says(message, cause)
-	s.says(s.kubectl(strings.Fields(s.printed(message, "kubectl describe"))[1:]...), "FailedScheduling")
-	s.kubectl("delete", "jobs", "-l", "app.kubernetes.io/component=backup")
+	deletion, _, _ := strings.Cut(s.printed(message, "kubectl delete job"), " && ") // TestAdvice runs the whole line.
+	s.kubectl(strings.Fields(deletion)[1:]...)
 	<-ended
 }
 
