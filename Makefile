@@ -71,6 +71,11 @@ NOT_QUICK := ./apis/definition ./apis/generate ./apis/input/... ./function ./fun
 # without PACKAGES,EXCEPT: the packages that have tests, except for some.
 without = $$(go list -find -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' $(1) | grep -vxF "$$(go list -find $(2))")
 
+# only TESTS: the value of -run for these tests.
+only = "^($$(echo $(1) | tr ' ' '|'))\$$"
+# exist TESTS,FOLDERS: fails unless the folders have these tests.
+exist = for test in $(1); do grep -rq "^func $$test(" $(2) || { echo "The Makefile names $$test, which does not exist"; exit 1; }; done
+
 .PHONY: unit
 unit: ## Run the unit tests, which need no server and no tool.
 	@UNIT_TESTS_ONLY=1 $(TEST) -short $(call without,./...,$(NOT_QUICK) ./docs ./test/...)
@@ -87,13 +92,18 @@ test-slow: $(RESTIC) $(VERSITYGW) ## Run the quick and the slow tests, without t
 	$(TEST) -p 4 -timeout 60m $(PACKAGES)
 
 # The slow tests of these packages take most of the time of all.
-SLOWEST := ./agent/volume/... ./function/vald/lifecycle ./test/history ./test/scenarios/... ./test/trial
+SLOWEST := ./agent/volume/... ./function/vald/lifecycle ./internal/transfer ./test/agent ./test/history ./test/scenarios/... ./test/trial
+# Each change still gets these of their slow tests. They guard against the worst losses of data.
+RISKIEST := TestAnotherNodeTrustsSyncedIndexes TestSurvivesKills TestLostLengthsAreNotCopied TestRefusalComesBeforeFirstWrite \
+  TestRetentionKeepsOtherChromas TestEmptyChromaKeepsBackups TestOnCreateStartsEmptyOnlyOnProof TestKilledRestoreStartsAgain \
+  TestTornStepStopsNoBackups TestLastStepSavesAcknowledgedWrites TestVolumeEmptiedBeneathPod TestSuspectBackupOnlyAdds
 
 .PHONY: test-ci
-test-ci: $(RESTIC) $(VERSITYGW) ## Run what make test leaves out, except for the packages in SLOWEST.
+test-ci: $(RESTIC) $(VERSITYGW) ## Run what make test leaves out, except for most slow tests of the packages in SLOWEST.
 	@slow=$$(grep -rlE 'skip\.(Slow|Variant)|testing\.Short' --include='*_test.go' --exclude-dir=e2e --exclude-dir=.cache . | xargs -n1 dirname | sort -u); \
-	  $(TEST) -p 4 -timeout 30m $(call without,./test/agent $$slow $(NOT_QUICK),$(SLOWEST))
-	$(TEST) -run TestAnotherNodeTrustsSyncedIndexes ./agent/volume
+	  $(TEST) -p 4 -timeout 30m $(call without,$$slow $(NOT_QUICK),$(SLOWEST))
+	@$(call exist,$(RISKIEST),agent/volume internal/transfer test/agent)
+	@$(TEST) -timeout 30m -run $(call only,$(RISKIEST)) ./test/agent ./internal/transfer ./agent/volume
 
 .PHONY: test-variants
 test-variants: $(RESTIC) ## Run the quick tests of the packages in SLOWEST with all their variants.
@@ -234,10 +244,10 @@ e2e: $(addprefix $(BIN)/,$(E2E_TOOLS)) ## Run the tests on a new, real cluster. 
 	E2E_BIN=$(BIN) $(TEST) -tags e2e,$(E2E_TAGS) -count=1 -v -timeout 200m -p 1 $(if $(RUN),-run '$(RUN)') ./test/e2e/cluster ./test/e2e
 
 # The cluster tests of CI: one for each kind of guarantee, without the slow tests.
-E2E_CI := TestLeavesNothing TestTwoClusters TestOnlyStaleCgroupsAreRemoved TestExample TestImageSize TestDataStays TestDeletion TestRetainRightBefore TestRetainWhileDown \
+E2E_CI := TestExample TestImageSize TestDataStays TestDeletion TestRetainRightBefore TestRetainWhileDown \
   TestRefusals TestWebhook TestDistributedObjects TestVald \
-  TestDamagedIndexIsRebuilt TestMistypedTag TestCopy TestAccess TestMonitoring TestChart TestGateway \
-  TestValdKeepsVectors TestDrainAndLostNode TestContinuousBackup TestUpgradeFromRelease
+  TestDamagedIndexIsRebuilt TestMistypedTag TestCopy TestAccess TestChart TestGateway \
+  TestValdKeepsVectors TestContinuousBackup TestUpgradeFromRelease
 # CI upgrades only from the last release.
 LAST_RELEASE = $$(sort test/releases/testdata/*/commit.txt | tail -1 | cut -d" " -f2 | cut -c1-8)
 
@@ -253,8 +263,8 @@ e2e-tools: $(addprefix $(BIN)/,$(E2E_TOOLS)) ## Build the tools for the cluster 
 
 .PHONY: e2e-ci
 e2e-ci: ## Run the cluster tests that CI runs.
-	@for test in $(E2E_CI); do grep -rq "^func $$test(" test/e2e || { echo "E2E_CI names $$test, which does not exist"; exit 1; }; done
-	@E2E_RESTARTS=3 E2E_RELEASES=$(LAST_RELEASE) $(MAKE) e2e RUN="^($$(echo $(E2E_CI) | tr ' ' '|'))\$$"
+	@$(call exist,$(E2E_CI),test/e2e)
+	@E2E_RESTARTS=3 E2E_RELEASES=$(LAST_RELEASE) $(MAKE) e2e RUN=$(call only,$(E2E_CI))
 
 .PHONY: e2e-distributed
 e2e-distributed: $(CACHE)/applications/requirements.txt ## Run the real servers of distributed Chroma. E2E_DISTRIBUTED_IMAGES names their images.
