@@ -18,6 +18,7 @@ import (
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/vald/values"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/internal/valdclient"
 )
 
 // A patient is a Chroma or a Vald with records and a backup. It is healthy before and after each row of advice.
@@ -66,7 +67,10 @@ func patientInMemory(t *testing.T, port string) *patient {
 	last := len(d.files) - 1
 	d.files[last] = values.Values(d.files[last]).With("spec.vectorEngine."+atVolumes, false).
 		With("metadata.annotations", map[string]any{valdv1.AnnotationDisposableData: "true"})
-	return admit(d)
+	p := admit(d)
+	// The stand-in indexes only when it saves.
+	p.vald.eachAgent(func(ctx context.Context, agent *valdclient.Client) error { return agent.CreateIndex(ctx) })
+	return p
 }
 
 // treat runs one row.

@@ -176,8 +176,8 @@ func stallAfterRestart(p *patient) {
 	p.onStoppedVolume(`next=$(sqlite3 chroma.sqlite3 'SELECT max(seq_id) + 1 FROM embeddings_queue')
 		sed -i "s/^{/{\"restartedFor\":$next,/" ` + state.File)
 	serverRuns(p)
-	p.hasData()
 	server := p.single.admin()
+	p.wantData(server, p.single.data)
 	plain, err := server.Collection(p.Context(), "plain")
 	p.must(err)
 	id := slices.Sorted(maps.Keys(p.single.data[dataset.Default("plain")].Records))[0]

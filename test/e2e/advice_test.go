@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
@@ -93,7 +92,11 @@ var adviceTable = []struct {
 		{reasons: reasons{finding.CompactInvalid}, provoke: runKubectl("annotate --overwrite chroma demo " + chroma.AnnotationCompact + "=now!")},
 		{reasons: reasons{finding.CompactIncomplete}, provoke: inTurn(leaveOldIndex, requestCompaction, serverRuns)},
 		{reasons: reasons{finding.CompactFailed}, provoke: inTurn(killCompaction, serverRuns)},
-		{reasons: reasons{finding.ServerStalled}, provoke: inTurn(setSpec(`access: null`), serverRuns, stallAfterRestart)},
+		{
+			reasons:    reasons{finding.ServerStalled},
+			provoke:    inTurn(setSpec(`access: null`), serverRuns, stallAfterRestart), // The proxy would refuse the write.
+			afterwards: inTurn((*patient).waitHealthy, applyAgain),
+		},
 	}},
 	{"Log", singlePatient, []advice{
 		{reasons: reasons{finding.LogIncomplete, finding.BackupNeedsLog}, provoke: inTurn(fillIndex, dropLog)},
@@ -161,7 +164,7 @@ var adviceTable = []struct {
 		{reasons: reasons{finding.PVCHasOtherIndex}, provoke: recreateWithOtherDimension, edit: "s/dimension: 64$/dimension: 128/"},
 	}},
 	{"ValdInMemory", patientInMemory, []advice{
-		{reasons: reasons{finding.OnlyInMemory}, provoke: runKubectl("annotate vor small " + valdv1.AnnotationDisposableData + "-")},
+		{reasons: reasons{finding.OnlyInMemory}, outside: "Agents with volumes start empty, so the application must insert the vectors again. TestValdVolumes adds the volumes."},
 		{reasons: reasons{finding.AgentHasOtherIndex}, provoke: setSpec(`vectorEngine: {vald: {agent: {ngt: {dimension: 64}}}}`), edit: "s/dimension: 64$/dimension: 128/"},
 	}},
 	{groupOfAgent, singlePatient, []advice{
