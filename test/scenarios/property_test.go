@@ -485,8 +485,19 @@ func (r *run) agree(c *choice) bool {
 // awaitsAnswer tells whether a PVC or an incident waits for an answer of the user.
 func (r *run) awaitsAnswer(of *chroma.Chroma) bool {
 	pvc := r.pvc("demo")
-	return r.lostPVC() || r.refusedPod() || r.needsRestart() || r.lacksSecret() || r.lostPermission(of) ||
+	return r.lostPVC() || r.refusedPod() || r.needsRestart() || r.lacksSecret() || r.lostPermission(of) || r.missesDeclaredData() ||
 		(pvc != nil && pvc.GetDeletionTimestamp() != nil) || of.Status.DataVersionUnknown
+}
+
+// missesDeclaredData says whether a user has declared a version for a volume that no server has opened. The function
+// cannot tell that from a loss, so it waits until the user gives up the data.
+func (r *run) missesDeclaredData() bool {
+	pvc := r.pvc("demo")
+	if pvc == nil || r.because(finding.ServerReady) != finding.DataMissing {
+		return false
+	}
+	h := r.oracle.historyOf(pvc.UID)
+	return h.openings == 0 && !h.emptied && slices.ContainsFunc(h.facts, func(f *fact) bool { return f.kind == factDeclared })
 }
 
 // lostPermission says whether the annotation for the way back to Chroma went away before the record showed that Chroma was ready.
@@ -539,6 +550,9 @@ func (r *run) follow(c *choice) bool {
 		}
 		declared += "/" + of.Status.DataVersionUnknownIncident
 		return of.GetAnnotations()[chroma.AnnotationDeclaredDataVersion] != declared && r.Annotate(kindChroma, namespace, "demo", chroma.AnnotationDeclaredDataVersion, declared) == nil
+	}
+	if r.missesDeclaredData() {
+		return r.request(`"cancel":true`)
 	}
 	if outcomeOf(r.because(finding.UpgradeBlocked)) != imageRefused || of.Status.DataVersion == "" {
 		return false
