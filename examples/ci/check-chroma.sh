@@ -36,14 +36,14 @@ start_function() {
     kill -0 "$function_pid" 2>/dev/null || { function_pid=''; cat "$work/function.log" >&2; exit 1; }
     address=$(sed -n '/"Serving"/s/.*"address":"\([^"]*\)".*/\1/p' "$work/function.log")
   done
-  flags=(
+  flags+=(
     --crossplane-binary "$CHROMA_BIN/crossplane-core"
     --function-annotations render.crossplane.io/runtime=Development
     --function-annotations "render.crossplane.io/runtime-development-target=$address"
   )
 }
 
-flags=()
+flags=(--include-full-xr)
 if [ -z "${CHROMA_FUNCTION:-}" ]; then
   [ -n "${CHROMA_BIN:-}" ] || build
   PATH=$CHROMA_BIN:$PATH
@@ -71,7 +71,7 @@ while IFS= read -r folder; do
   echo "== ${folder##*/}" >&2
   crossplane composition render "$folder/xr.yaml" "$folder/composition.yaml" "$work/function.yaml" \
     --xrd "$folder/definition.yaml" --observed-resources "$folder/observed.yaml" --required-resources "$folder/required.yaml" \
-    --include-full-xr ${flags[@]+"${flags[@]}"} >"$work/rendered.yaml" </dev/null
+    "${flags[@]}" >"$work/rendered.yaml" </dev/null
   cat "$work/rendered.yaml"
   crossplane resource validate "$folder/definition.yaml,$work/provider.yaml" "$work/rendered.yaml" \
     --cache-dir "$PWD/.chroma/cache" --skip-success-results >&2 </dev/null

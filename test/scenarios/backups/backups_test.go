@@ -18,20 +18,20 @@ func TestBackupsFromFirstToLast(t *testing.T) {
 	skip.Variant(t)
 	for kind, tc := range map[string]struct {
 		system
-		command, log, content string
+		command, fix, content string
 	}{
 		"Distributed": {
 			distributed,
 			"export --server=http://rust-frontend-service.default.svc:8000 --postgres=postgres://postgres:5432/sysdb?sslmode=require --folder=/tmp --uid=UID " +
 				"--namespace=default --name=demo --product=chroma --image=docker.io/chromadb/rust-frontend-service-oss:52ce844 --keep=daily=7",
-			"-l chroma.chromadotnet.org/chroma=demo,app.kubernetes.io/component=backup", "5 records in 2 collections",
+			"kubectl chroma backup create demo -n default --wait", "5 records in 2 collections",
 		},
 		"Vald": {
 			vald,
 			"export --vald-gateway=vald-lb-gateway.default.svc:8081 --vald-agent=vald-agent-0.vald-agent.default.svc:8081 " +
 				"--vald-agent=vald-agent-1.vald-agent.default.svc:8081 --folder=/tmp --uid=UID " +
 				"--namespace=default --name=vald:demo --product=vald --image=vdaas/vald-agent-ngt:nightly --keep=daily=7",
-			"-l vald.vdaas.org/operator-release=demo,app.kubernetes.io/component=backup", "5 vectors",
+			"kubectl chroma backup create vor/demo -n default --wait", "5 vectors",
 		},
 	} {
 		t.Run(kind, func(t *testing.T) {
@@ -46,9 +46,9 @@ func TestBackupsFromFirstToLast(t *testing.T) {
 				t.Errorf("command: -want, +got:\n%s", diff)
 			}
 			w.backUp(corev1.PodFailed, "wrong password")
-			w.expect(finding.BackupReady, "False BackupFailed", "wrong password", tc.log)
+			w.expect(finding.BackupReady, "False BackupFailed", "wrong password", tc.fix)
 			w.backUp(corev1.PodFailed, `{"snapshot":"aaaa","time":"NOW","size":1,"method":"API","incomplete":["one","two"]}`)
-			w.expect(finding.BackupReady, "False BackupIncomplete", "it lacks all or a part of one, two.", tc.log)
+			w.expect(finding.BackupReady, "False BackupIncomplete", "it lacks all or a part of one, two.", tc.fix)
 			for year, want := range map[string][2]string{
 				"2100": {"False BackupShrank", "kubectl chroma restore 99998888 --into"},
 				"2000": {"True BackupSucceeded", "It had more."},
