@@ -41,7 +41,8 @@ func TestPluginCommandsRun(t *testing.T) {
 	t.Chdir("..")
 	command := regexp.MustCompile("(?m)(?:^ *|`)kubectl chroma ([^`|>#&\n]*)")
 	examples := strings.NewReplacer("NAMESPACE", "default", "NAME", "demo", "REASON", "PodReady", "COMMAND", "status", "chroma.yaml", "examples/single-node.yaml",
-		"$REGISTRY", "registry.example.com/chroma", "$GOOD", "10m", "settings.yaml", "package/chart/values.yaml")
+		"$REGISTRY", "registry.example.com/chroma", "$GOOD", "10m", "settings.yaml", "package/chart/values.yaml",
+		"--for-crossplane out", "--for-crossplane '"+t.TempDir()+"'")
 	// Some pages only name a command, and there is no terminal to confirm a change.
 	expected := regexp.MustCompile("but got 0|required|no terminal")
 	server, ran := fixture.Serve(t, fixture.Load(t, "ready")...), map[string]bool{}
