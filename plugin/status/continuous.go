@@ -1,7 +1,6 @@
 package status
 
 import (
-	"fmt"
 	"math"
 	"time"
 
@@ -27,7 +26,7 @@ func continuousOf(v *live.View) *v1.ContinuousBackup {
 	case v.Volume.Continuous == nil:
 		out.Message = "Not running: the server's Pod was started without it"
 	case v.Volume.Continuous.Until.IsZero():
-		out.Message = "Nothing confirmed since the agent started " + ago(v.Volume.Continuous.DelaySeconds)
+		out.Message = "No step yet. The agent started " + ago(v.Volume.Continuous.DelaySeconds)
 	default:
 		now := v.Volume.Continuous
 		out.Until, out.DelaySeconds = live.Timestamp(now.Until), &now.DelaySeconds
@@ -37,10 +36,7 @@ func continuousOf(v *live.View) *v1.ContinuousBackup {
 }
 
 func ago(seconds float64) string {
-	if seconds < 2*time.Minute.Seconds() {
-		return fmt.Sprintf("%.0f s ago", math.Ceil(max(0, seconds)))
-	}
-	return duration.HumanDuration(time.Duration(seconds)*time.Second) + " ago"
+	return duration.HumanDuration(time.Duration(math.Ceil(max(0, seconds)))*time.Second) + " ago"
 }
 
 func (p printer) continuous(of *v1.ContinuousBackup) {

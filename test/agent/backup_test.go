@@ -99,7 +99,7 @@ func TestRetentionKeepsOtherChromas(t *testing.T) {
 		t.Fatalf("want a list of the snapshots, got %s", message)
 	}
 	// restic adds the size of the version record. The time is that of the agent beside the server.
-	if diff := cmp.Diff(last, listed[2], cmpopts.IgnoreFields(last, "Size", "Time")); diff != "" || listed[2].Size < last.Size || listed[2].Time.Before(&last.Time) {
+	if diff := cmp.Diff(last, listed[2], cmpopts.IgnoreFields(last, "Time")); diff != "" || listed[2].Time.Before(&last.Time) {
 		t.Errorf("the list: -want, +got:\n%s\n%+v", diff, listed[2])
 	}
 }

@@ -154,6 +154,7 @@ func (s saver) conclude(ctx context.Context, status *v1alpha1.BackupStatus) erro
 	if err != nil {
 		return err
 	}
+	status.Size = max(status.Size, saved.Size) // A list of the backups also counts the small files beside the data.
 	switch err := all.CheckLatestFinds(saved); {
 	case errors.Is(err, catalog.ErrNoChoice): // Another backup would change nothing.
 		status.Message = sentences(status.Message, fmt.Sprintf("%s (%v).", report.MessageLatestAsks, err))

@@ -37,7 +37,7 @@ func (o *restoreOptions) choose(
 	if o.chosen != nil {
 		return o.chosen, nil
 	}
-	all, listErr := o.list(ctx, v, request)
+	all, listErr := o.list(ctx, v, request, jobLists)
 	isInStatus := request.At == nil && isOwn(v, request) && matches(v.Chroma.Status.Backup, request.Snapshot)
 	switch {
 	case ctx.Err() != nil:
@@ -67,7 +67,7 @@ func (o *restoreOptions) cover(
 	if _, err := o.rewind.backUp(ctx, v); err != nil {
 		return nil, fmt.Errorf("the volume was not replaced: %w", err)
 	}
-	all, err := o.list(ctx, v, request)
+	all, err := o.list(ctx, v, request, jobFindsTime)
 	if err != nil {
 		return nil, err
 	}
@@ -76,7 +76,7 @@ func (o *restoreOptions) cover(
 
 // list the backups that a request can mean.
 func (o *restoreOptions) list(
-	ctx context.Context, v *live.View, request chroma.RestoreRequest,
+	ctx context.Context, v *live.View, request chroma.RestoreRequest, what string,
 ) ([]chroma.BackupStatus, error) {
 	if o.Dry() {
 		return nil, errors.New("a dry run starts no Job")
@@ -87,7 +87,7 @@ func (o *restoreOptions) list(
 	}
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
-	return runListing(ctx, &o.Options, t.Object(&arguments.Snapshots{Of: request.Of}, o.Now()), o.Timeout)
+	return runListing(ctx, &o.Options, t.Object(&arguments.Snapshots{Of: request.Of}, o.Now()), o.Timeout, what)
 }
 
 // listing is no copy of the object's CronJob, which may be missing, or have another repository.
@@ -157,7 +157,7 @@ func (o *restoreOptions) checkStillListed(
 	if err != nil || isRecent && !waited {
 		return err
 	}
-	all, err := o.list(ctx, v, request)
+	all, err := o.list(ctx, v, request, jobFindsChosen)
 	if err != nil || withID(all, request.Snapshot) != nil {
 		return err
 	}

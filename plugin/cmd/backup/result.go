@@ -88,7 +88,7 @@ func (r *replacement) printAbandoned(ctx context.Context) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
-	all, err := snapshotsOf(ctx, &r.Options, v, r.Timeout)
+	all, err := snapshotsOf(ctx, &r.Options, v, r.Timeout, jobFindsAbandoned)
 	switch last := replace.Abandoned(all, ownerUID(v), v.PVC.GetCreationTimestamp().Time); {
 	case err != nil:
 		fmt.Fprintf(r.Streams.ErrOut, "note: cannot name the backup with the abandoned writes: %v\n"+

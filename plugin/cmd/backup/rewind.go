@@ -99,7 +99,7 @@ func (r *rewind) cover(ctx context.Context) error {
 	if r.Dry() || !near || r.snapshot == latest && covers(last, r.at) {
 		return nil
 	}
-	all, err := snapshotsOf(ctx, r.Options, v, r.Timeout)
+	all, err := snapshotsOf(ctx, r.Options, v, r.Timeout, jobFindsTime)
 	if err != nil {
 		r.notef("only the agent can check the time, because the backups cannot be listed: %v", err)
 		return ctx.Err()
@@ -119,7 +119,7 @@ func (r *rewind) stepsCover(ctx context.Context, v *live.View) bool {
 		r.notef("a dry run does not look for steps. If they cover the time, no new backup is needed")
 		return false
 	}
-	all, err := snapshotsOf(ctx, r.Options, v, r.Timeout)
+	all, err := snapshotsOf(ctx, r.Options, v, r.Timeout, jobLists)
 	if err != nil {
 		r.notef("the steps of the continuous backup cannot be listed: %v", err)
 	}

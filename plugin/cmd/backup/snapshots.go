@@ -32,7 +32,7 @@ func printSnapshots(ctx context.Context, f factory.Factory, argument, output str
 	if err != nil {
 		return err
 	}
-	found, err := snapshotsOf(ctx, &change.Options{Factory: f, Cluster: client}, v, 0)
+	found, err := snapshotsOf(ctx, &change.Options{Factory: f, Cluster: client}, v, 0, jobLists)
 	if err != nil {
 		return err
 	}
@@ -75,8 +75,18 @@ func describeListed(v *live.View, listed chroma.BackupStatus) v1.Backup {
 	return item
 }
 
+// What a Job that lists the backups is for. One restore runs several of them, and a user should see that it goes on.
+const (
+	jobLists          = "the Job that lists the backups"
+	jobFindsTime      = "the Job that looks for a backup of that time"
+	jobFindsChosen    = "the Job that checks that the backup still exists"
+	jobFindsAbandoned = "the Job that looks for a backup of the abandoned writes"
+)
+
 // snapshotsOf an object, the oldest first. A Job reads them from the repository.
-func snapshotsOf(ctx context.Context, o *change.Options, v *live.View, timeout time.Duration) ([]chroma.BackupStatus, error) {
+func snapshotsOf(
+	ctx context.Context, o *change.Options, v *live.View, timeout time.Duration, what string,
+) ([]chroma.BackupStatus, error) {
 	from, err := backups.CronJobOf(ctx, o, v)
 	if err != nil {
 		return nil, err
@@ -91,7 +101,7 @@ func snapshotsOf(ctx context.Context, o *change.Options, v *live.View, timeout t
 		})
 		job.Spec.Template.Spec.Containers[0].Args = arguments.Write(&arguments.Snapshots{Of: backups.OwnerOf(v.Object).Host()})
 	})
-	found, err := runListing(ctx, o, object, timeout)
+	found, err := runListing(ctx, o, object, timeout, what)
 	restored := backup.LastRestored(v.Restore(), from) // The repository learns of a restore with the next backup.
 	for i := range found {
 		found[i] = *restored.EndLoss(&found[i])
@@ -101,12 +111,12 @@ func snapshotsOf(ctx context.Context, o *change.Options, v *live.View, timeout t
 
 // runListing runs a Job that prints the backups.
 func runListing(
-	ctx context.Context, o *change.Options, object *unstructured.Unstructured, timeout time.Duration,
+	ctx context.Context, o *change.Options, object *unstructured.Unstructured, timeout time.Duration, what string,
 ) ([]chroma.BackupStatus, error) {
 	if err := job.CreateBrief(ctx, o.Cluster, object); err != nil {
 		return nil, err
 	}
-	return awaitListing(ctx, o, object, timeout, "the Job that lists the backups")
+	return awaitListing(ctx, o, object, timeout, what)
 }
 
 func awaitListing(

@@ -19,10 +19,10 @@ func TestStatusShowsDelayOfSteps(t *testing.T) {
 		fault       fixture.Fault
 		want, delay string
 	}{
-		"Current":     {&report.Continuous{Until: until, DelaySeconds: 3.2}, nil, "Backed up until 4 s ago", "3.2"},
-		"NoDelay":     {&report.Continuous{Until: until}, nil, "Backed up until 0 s ago", "0"},
+		"Current":     {&report.Continuous{Until: until, DelaySeconds: 3.2}, nil, "Backed up until 4s ago", "3.2"},
+		"NoDelay":     {&report.Continuous{Until: until}, nil, "Backed up until 0s ago", "0"},
 		"Delayed":     {&report.Continuous{Until: until, DelaySeconds: 900}, nil, "Backed up until 15m ago", "900"},
-		"Unconfirmed": {&report.Continuous{DelaySeconds: 4}, nil, "Nothing confirmed since the agent started 4 s ago", ""},
+		"Unconfirmed": {&report.Continuous{DelaySeconds: 4}, nil, "No step yet. The agent started 4s ago", ""},
 		"OlderPod":    {nil, nil, "Not running", ""},
 		"NoAnswer":    {nil, fixture.Break("/proxy/"), "Unknown", ""},
 	} {

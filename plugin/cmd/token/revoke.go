@@ -186,7 +186,7 @@ func (r revocation) run(ctx context.Context) error {
 	}
 	if isBlocked {
 		return r.tellUndone(fmt.Sprintf("the ready Pods of %s now refuse the token of client %s. "+
-			"But %s restores the token, so all other Pods accept it, and these do after a restart.",
+			"But %s restores the token, so a new or restarted Pod would accept it.",
 			change.Name(r.view.Object), r.name, r.undone.Writers))
 	}
 	switch err := r.wait(ctx); {

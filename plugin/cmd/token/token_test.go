@@ -453,6 +453,22 @@ func TestRevocationAgainstGitBlocksTokenInEachPod(t *testing.T) {
 	}
 }
 
+func TestFailedRevocationSaysThatPodsBlockToken(t *testing.T) {
+	s := serve(t, "tokens", generated)
+	s.Fault = func(w http.ResponseWriter, r *http.Request) bool {
+		switch {
+		case r.Header.Get(token.HeaderRevoke) != "":
+			w.WriteHeader(http.StatusGone)
+		case r.Method != http.MethodGet && strings.HasSuffix(r.URL.Path, "/secrets/"+limited):
+			w.WriteHeader(http.StatusForbidden)
+		default:
+			return false
+		}
+		return true
+	}
+	expect(t, run(t, s, "revoke shop -y"), exit.Error, "The ready Pods refuse the token all the same, until they restart")
+}
+
 func TestRevocationAgainstFileNamesItsEnd(t *testing.T) {
 	expect(t, run(t, serve(t, "tokens", manager("helm")), "revoke shop -y"), exit.Fine, "until helm writes it again")
 }
