@@ -90,7 +90,7 @@ func (f Finding) Message() string {
 
 // Append a sentence to a text. After a command it starts a new line, so that a user can copy the command.
 func Append(text, next string) string {
-	if lastCommand.MatchString(text) {
+	if lastCommand.MatchString(text) || lastFix.MatchString(text) {
 		return text + "\n" + next
 	}
 	return strings.TrimSpace(text + " " + next)
@@ -176,6 +176,9 @@ func (f Finding) about() Object {
 	}
 	return Object{Kind: f.Facts["kind"], Name: f.Facts["name"]}
 }
+
+// lastFix is how a message ends with a fix, whatever arguments its command has.
+var lastFix = regexp.MustCompile(`: (kubectl|helm) .*[^.!?]$`)
 
 // lastCommand is how the agent ends a message with a command. A user would copy a full stop as a part of the namespace.
 var lastCommand = regexp.MustCompile(`kubectl .* -n [-a-z0-9]+$`)

@@ -111,3 +111,17 @@ func TestRestoreAfterFewerAgentsOverwrites(t *testing.T) {
 		t.Errorf("the commands: -want, +got:\n%s", diff)
 	}
 }
+
+func TestAppendKeepsCommandCopyable(t *testing.T) {
+	for text, want := range map[string]string{
+		"":                                     "Next.",
+		"It failed.":                           "It failed. Next.",
+		"Run: kubectl get pods -n apps":        "Run: kubectl get pods -n apps\nNext.",
+		"Run: kubectl patch pod a -p '{}'":     "Run: kubectl patch pod a -p '{}'\nNext.",
+		"It said: kubectl cannot read a file.": "It said: kubectl cannot read a file. Next.",
+	} {
+		if diff := cmp.Diff(want, Append(text, "Next.")); diff != "" {
+			t.Errorf("%q: -want, +got:\n%s", text, diff)
+		}
+	}
+}

@@ -3,7 +3,6 @@ package status
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
@@ -84,12 +83,9 @@ func judge(v *live.View, out *v1.Status, conditions []v1.Condition) {
 	}
 	found := FindingOf(v, attention)
 	fixes := FixesOf(found)
-	text := attention.Message
-	if !attention.Finding.None() || found.Reason == finding.VolumeNotMounted {
-		text = found.Text()
-	} else if len(fixes) > 0 {
-		// The message ends with the first fix, which is the first of the next steps.
-		text = strings.TrimSuffix(text, " "+fixes[0].String())
+	text, first := found.Text(), v1.NextStep{}
+	if attention.Finding.None() && found.Reason != finding.VolumeNotMounted {
+		text, first = cutFirstFix(attention, fixes)
 	}
 	if out.Headline != "" {
 		out.Headline += " "
@@ -99,6 +95,9 @@ func judge(v *live.View, out *v1.Status, conditions []v1.Condition) {
 		fixes = withRepeatedRestore(v, fixes)
 	}
 	out.NextSteps = stepsOf(fixes)
+	if first.Command != "" {
+		out.NextSteps = slices.Insert(out.NextSteps, 0, first)
+	}
 }
 
 // machineryTrouble is what keeps Crossplane from reconciling an object, if anything. Healthy includes the Function's Deployment.

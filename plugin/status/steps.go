@@ -78,6 +78,21 @@ func cutCommand(condition v1.Condition) (text string, step v1.NextStep) {
 	return text, step
 }
 
+// cutFirstFix takes the fix from the end of a message, because it belongs to the next steps. It also returns that fix
+// if the plugin lacks the facts to build it.
+func cutFirstFix(condition v1.Condition, known []finding.Fix) (text string, unknown v1.NextStep) {
+	if len(known) > 0 {
+		if text, isKnown := strings.CutSuffix(condition.Message, known[0].String()); isKnown {
+			return strings.TrimSpace(text), v1.NextStep{}
+		}
+	}
+	text, step := cutCommand(condition)
+	if slices.ContainsFunc(known, func(fix finding.Fix) bool { return fix.Line() == step.Command }) {
+		return text, v1.NextStep{}
+	}
+	return text, step
+}
+
 // addLoss tells of lost records, unless the server or its data has a worse problem. The server stays healthy, so no
 // command that waits for it fails. It does not read the condition, in which a later failed backup hides the loss.
 func addLoss(v *live.View, out *v1.Status) {

@@ -69,3 +69,21 @@ func TestLaterBackupEndsWarningOfReplacement(t *testing.T) {
 		}
 	}
 }
+
+func TestFixLeavesHeadline(t *testing.T) {
+	facts := finding.Facts{"name": "demo", "namespace": "apps", "collections": "large"}
+	inFunction := finding.New(finding.IndexNotBuilt, facts).With(finding.Facts{"more-memory": "512Mi"})
+	condition := v1.Condition{Reason: string(finding.IndexNotBuilt), Message: inFunction.Message()}
+	for name, tc := range map[string]struct {
+		known []finding.Fix
+		want  v1.NextStep
+	}{
+		"PluginHasFacts":   {inFunction.Fixes(), v1.NextStep{}},
+		"PluginLacksFacts": {finding.New(finding.IndexNotBuilt, facts).Fixes(), stepsOf(inFunction.Fixes())[0]},
+	} {
+		text, step := cutFirstFix(condition, tc.known)
+		if diff := cmp.Diff([]any{inFunction.Text(), tc.want}, []any{text, step}); diff != "" {
+			t.Errorf("%s: -want, +got:\n%s", name, diff)
+		}
+	}
+}

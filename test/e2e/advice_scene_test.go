@@ -83,7 +83,8 @@ func (p *patient) treat(t *testing.T, row advice) {
 	}
 	row.provoke(p)
 	status := p.waitStatus(fmt.Sprint(row.reasons), func(status string) bool {
-		return !slices.ContainsFunc(row.reasons, func(why finding.Reason) bool { return !p.shows(status, why) })
+		isStarting := strings.HasSuffix(firstCommand(status), " -w") // A change of the row can restart the server.
+		return !isStarting && !slices.ContainsFunc(row.reasons, func(why finding.Reason) bool { return !p.shows(status, why) })
 	})
 	command := firstCommand(status)
 	if command == "" && row.outside == "" {
