@@ -50,10 +50,10 @@ func (r Result) Details() string {
 
 // text with a number of bytes for a list.
 func (r Result) text(room int) string {
-	summary := []string{fmt.Sprintf("Restored %s as it was at %s, from the snapshot %.8s of %s.",
-		r.Snapshot.Of, coverage.Text(r.At), r.Snapshot.ID, coverage.Text(r.Snapshot.Time))}
+	summary := []string{fmt.Sprintf("Restored the data of %s as it was at %s, from the backup %.8s.",
+		r.Snapshot.Of, coverage.Text(r.At), r.Snapshot.ID)}
 	if r.Rewound.Records > 0 { // With steps, the backup ends at that second, and a 0 would read like a failure.
-		summary = append(summary, "Records that went back: "+words.Number(r.Rewound.Records)+".")
+		summary = append(summary, "Later writes to "+words.Count(r.Rewound.Records, "record")+" are left out.")
 	}
 	lines := []string{strings.Join(append(summary, r.Warnings...), " ")}
 	if r.Rewound.Misplaced > 0 {

@@ -88,7 +88,7 @@ func (r Repository) rewind(
 	}
 	rewound, err := snapshot.Rewind(ctx, folder, to)
 	if err != nil {
-		return Result{}, fmt.Errorf("cannot restore %s from the snapshot %.8s: %w", coverage.Text(to.At), chosen.ID, err)
+		return Result{}, fmt.Errorf("cannot restore %s from the backup %.8s: %w", coverage.Text(to.At), chosen.ID, err)
 	}
 	searching.Wait()
 	result.Rewound, result.Lacking = rewound, lacking(saved, rewound)

@@ -135,7 +135,7 @@ func (w world) dataFinding(volume *chroma.VolumeStatus, without chroma.Retry) fi
 	case volume == nil:
 		return finding.Finding{}
 	case volume.Emptied && w.filling.pending():
-		return finding.Finding{Reason: finding.DataMissing, Detail: "A restore fills it."}
+		return finding.Finding{Reason: finding.DataMissing, Detail: "The function restores it from a backup."}
 	case volume.Emptied && w.restoreNeedsAgent():
 		return finding.OfEmptiedVolume(w.chroma.GetName())
 	case volume.Emptied,

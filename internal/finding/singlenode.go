@@ -31,9 +31,9 @@ func SingleNode() []Entry {
 			because("A new version migrates the data before it answers. On a large volume this takes minutes."),
 		waiting(PodNotReady, on(ServerReady), "The server in Pod <pod> runs but fails its readiness probe.",
 			do("To read its log", "kubectl logs <pod> -n <namespace>")),
-		waiting(PodTerminating, on(ServerReady), "Pod <pod> is stopping. The function creates the next Pod after that, because two servers on one volume damage the index.",
+		waiting(PodTerminating, on(ServerReady), "Pod <pod> is stopping. The function creates the next Pod after that.",
 			follow).
-			because("Do not force-delete the Pod: its server may still run, and only its own node can tell."),
+			because("Do not force-delete the Pod. Its server may still run, and two servers on one volume damage the index."),
 		waiting(PodFailed, on(ServerReady), "Pod <pod> failed and will be replaced."),
 		good(Hibernated, on(ServerReady), "The server is stopped, because spec.hibernate is true. Its data is kept.",
 			do("To start the server", "kubectl chroma wake <name> -n <namespace>")),

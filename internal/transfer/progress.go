@@ -33,9 +33,12 @@ func ProgressLines(line func(string)) func(Progress) {
 			return
 		}
 		last = time.Now()
-		if p.Total < p.Done || p.Total == 0 {
+		switch {
+		case p.Total == 0 && p.Done == 0: // A lone 0 would look like an empty source.
+			line(fmt.Sprintf("%s %s", p.Step, p.Collection))
+		case p.Total < p.Done:
 			line(fmt.Sprintf("%s %s: %s", p.Step, p.Collection, words.Number(p.Done)))
-		} else {
+		default:
 			line(fmt.Sprintf("%s %s: %s of %s", p.Step, p.Collection, words.Number(p.Done), words.Number(p.Total)))
 		}
 	}

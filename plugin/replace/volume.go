@@ -144,7 +144,7 @@ func (v Volume) Advice(of *unstructured.Unstructured) string {
 	// Deleting a retained PersistentVolume leaves its disk. Only a provisioner deletes both.
 	free := "To delete it and its disk later:\n  " + v.policyCommand(corev1.PersistentVolumeReclaimDelete)
 	if v.IsStatic() {
-		free = "It has no provisioner. To delete it later, erase its disk yourself, and run:\n" +
+		free = "To delete it later, erase its disk yourself, and run:\n" +
 			"  kubectl delete pv " + v.PV.GetName()
 	}
 	return fmt.Sprintf("The old volume is retained. To return to it:\n  %s\n%s\n", ReturnCommand(of, v.PV.GetName()), free)

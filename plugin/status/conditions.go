@@ -133,9 +133,10 @@ func readySince(s v1.Status) string {
 func (p printer) events(s v1.Status) {
 	shown := s.Events
 	if !p.isVerbose() {
-		since := readySince(s)
+		since, began := readySince(s), live.Find(s.Conditions, string(finding.ServerReady)).Since
 		shown = slices.DeleteFunc(slices.Clone(shown), func(event v1.Event) bool {
-			return !event.Warning || since != "" && event.Last <= since || s.Healthy && event.Routine ||
+			isOver := since != "" && event.Last <= since || event.Routine && (s.Healthy || event.Last < began)
+			return !event.Warning || isOver ||
 				slices.ContainsFunc(s.Conditions, func(c v1.Condition) bool { return c.Reason == event.Reason })
 		})
 		shown = shown[max(0, len(shown)-eventsShown):]

@@ -22,7 +22,7 @@ func continuousOf(v *live.View) *v1.ContinuousBackup {
 	case v.LastStepSaved():
 		out.Message, out.DelaySeconds = "The last step has saved all writes", new(0.0)
 	case v.Volume == nil:
-		out.Message = "Unknown without an answer of the agent. backup list " + v.Name() + " shows the last step."
+		out.Message = "Unknown, because the agent does not answer"
 	case v.Volume.Continuous == nil:
 		out.Message = "Not running: the server's Pod was started without it"
 	case v.Volume.Continuous.Until.IsZero():

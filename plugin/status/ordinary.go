@@ -46,6 +46,8 @@ func ordinaryStepOf(s v1.Status) string {
 		return "Looking for a backup to restore."
 	case isFilling && IsPartOfFilling(reason):
 		return OrdinaryStep(finding.Restoring)
+	case reason == finding.RestoreWaiting && s.Pod != nil: // The status of the Pod can be older than that of the restore.
+		return stepStarting
 	// For a moment, a list of Pods can have the server's own Pod while a read of that Pod finds none.
 	case reason == finding.PVCInUse && strings.HasPrefix(s.Headline, "Pod "+chroma.PodName(s.Name)+" "):
 		return stepChanging

@@ -91,6 +91,11 @@ func (p printer) head(s v1.Status) {
 
 // problemFirst returns the headline in the order for a reader: what is wrong, and then what still runs.
 func problemFirst(s v1.Status) string {
+	// A problem of the data matters more than the restart that it causes.
+	if data := latest(s, string(finding.DataIntact)); isProblem(data) && !s.Healthy && ordinaryStepOf(s) != "" {
+		problem, _ := cutCommand(data)
+		return finding.Append(problem, ordinaryStepOf(s))
+	}
 	for _, good := range []string{s.Image.Running + " runs.", headlineOfVald} {
 		problem, isGood := strings.CutPrefix(s.Headline, good)
 		if !isGood {

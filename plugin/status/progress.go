@@ -96,5 +96,8 @@ func work(progress *v1.Progress) string {
 	if progress.Total <= 0 {
 		return step
 	}
+	if progress.Done == 0 { // A short step prints only this line, and 0 % would look stuck.
+		return step + ", " + total
+	}
 	return fmt.Sprintf("%s, %d %% of %s", step, 100*min(progress.Done, progress.Total)/progress.Total, total)
 }

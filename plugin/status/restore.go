@@ -60,6 +60,9 @@ func (p printer) briefRestore(s v1.Status) {
 	if s.Attention != "" && strings.Contains(text, "kubectl ") {
 		text = last.Phase
 	}
+	if last.ID == chroma.RestoreEmptied {
+		text = "The volume had lost its data. " + text
+	}
 	p.wrapped("Restore", p.age(last.Time)+" ago: "+text, nil)
 	if p.replacement(s) != replacementDone {
 		p.line("", p.replacement(s))

@@ -67,7 +67,7 @@ func (p printer) images(s v1.Status) {
 		running = "nothing"
 	}
 	p.line("Running", running)
-	if s.Image.Recovery != s.Image.Running {
+	if s.Image.Recovery != s.Image.Running && (p.isVerbose() || s.Image.Recovery != s.Image.Wanted) {
 		p.line("Recovery", s.Image.Recovery)
 	}
 	if s.Data != nil {
@@ -240,7 +240,9 @@ func (p printer) clusters(s v1.Status) {
 		}
 		rows = append(rows, row)
 	}
-	p.table("Clusters", rows)
+	if len(rows) > 0 {
+		p.table("Clusters", slices.Insert(rows, 0, terminal.Plain("NAME", "ROLE", "STATE", "ID", "RELEASE", "REASON", "SIZE")))
+	}
 	for _, cluster := range s.Clusters {
 		if cluster.HeldChange != "" {
 			p.line("Held change", p.palette.Warn(cluster.HeldChange)+" in "+cluster.Name)

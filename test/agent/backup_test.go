@@ -40,7 +40,7 @@ func backupHasEveryWrite(t *testing.T, version string) {
 	}
 
 	restored := t.TempDir()
-	for _, want := range []string{"Restored the snapshot " + status.Snapshot[:8], "The volume has data"} {
+	for _, want := range []string{"Restored the backup " + status.Snapshot[:8], "The volume has data"} {
 		if message, succeeded := run(t, secret, "restore", "--folder="+restored, "--of=apps/demo"); !succeeded || !strings.HasPrefix(message, want) {
 			t.Fatalf("want %q, got %q", want, message)
 		}

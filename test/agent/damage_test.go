@@ -106,7 +106,7 @@ func (r smallRepository) restore(t *testing.T, secret []string, of, id string) (
 	var list []v1alpha1.BackupStatus
 	must(t, json.Unmarshal([]byte(text), &list))
 	named := slices.IndexFunc(list, func(b v1alpha1.BackupStatus) bool {
-		return strings.HasPrefix(message, "Restored the snapshot "+b.Snapshot[:8])
+		return strings.HasPrefix(message, "Restored the backup "+b.Snapshot[:8])
 	})
 	if named < 0 {
 		t.Fatalf("want one of %s, got: %s", text, message)

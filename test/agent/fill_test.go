@@ -169,7 +169,7 @@ func TestFillRepeatsItsResult(t *testing.T) {
 			id := saveFolder(t, secret, folderWith(t, "file", ""), "--host=apps/demo", "--tag=format=records-1")
 			return foundJSON(report.FoundRecords) + `,"snapshot":"` + id
 		},
-		func() string { return "Restored the snapshot " + f.mustBackup(t, secret).Snapshot[:8] },
+		func() string { return "Restored the backup " + f.mustBackup(t, secret).Snapshot[:8] },
 	} {
 		folder := t.TempDir()
 		first := wantEnd(t, withID(secret, "1"), fillCommand(folder), 0, step())

@@ -78,7 +78,7 @@ func TestIncompleteBackupReplacesNoCompleteOne(t *testing.T) {
 		t.Errorf("restic restore latest: want the complete backup, got %+v: %v", found, err)
 	}
 	for _, choice := range []string{"--snapshot=latest", "--before=2999-01-01T00:00:00Z"} {
-		if message, _ := run(t, secret, "restore", "--folder="+t.TempDir(), "--of=demo", choice); !strings.HasPrefix(message, "Restored the snapshot "+complete.Snapshot[:8]) {
+		if message, _ := run(t, secret, "restore", "--folder="+t.TempDir(), "--of=demo", choice); !strings.HasPrefix(message, "Restored the backup "+complete.Snapshot[:8]) {
 			t.Errorf("%s: want the complete backup, got %q", choice, message)
 		}
 	}

@@ -29,5 +29,5 @@ func TestBackupsRememberSourceAndReplacement(t *testing.T) {
 		t.Errorf("want no loss after a replacement, got %q", empty.Message)
 	}
 	wantBackups(t, secret, 500, 0)
-	wantFill("a/s", 0, "Restored the snapshot "+empty.Snapshot[:8])
+	wantFill("a/s", 0, "Restored the backup "+empty.Snapshot[:8])
 }

@@ -94,7 +94,7 @@ func (d diskDrill) undoImport() {
 }
 
 func (d diskDrill) restoresAbandonedWrites(output string, want dataset.Data) {
-	id := regexp.MustCompile(`The backup (\w+) has the abandoned writes`).FindStringSubmatch(output)
+	id := regexp.MustCompile(`are still in the backup (\w+)`).FindStringSubmatch(output)
 	if id == nil {
 		d.Fatal("the output names no backup with the abandoned writes")
 	}

@@ -37,7 +37,7 @@ func TestGoBackAndReturn(t *testing.T) {
 	c.says(c.shown(misused, goBack...), "upgrades the restored data", "is whole")
 	setVersion("1.5.0")
 	output := c.shown(fine, append(goBack, "--yes")...)
-	c.says(output, "has the abandoned writes", "it is now latest")
+	c.says(output, "The abandoned writes until", "it is now latest")
 	c.waitReady("demo", "1.5.0")
 	hasRecords(before)
 

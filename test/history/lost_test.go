@@ -334,7 +334,7 @@ func (d *disaster) timeOf(folder, message string) time.Time {
 	restored, err := state.Read(folder)
 	must(d.t, err)
 	exact := restored.Copied.UTC().Format("2006-01-02T15:04:05.000")
-	printed := regexp.MustCompile(`^Restored the snapshot \w+ of apps/demo from (\S{19,})Z`).FindStringSubmatch(message)
+	printed := regexp.MustCompile(`^Restored the backup \w+ of apps/demo from (\S{19,})Z`).FindStringSubmatch(message)
 	if printed == nil || !strings.HasPrefix(exact, printed[1]) {
 		d.t.Fatalf("want the time %s in the message", exact)
 	}

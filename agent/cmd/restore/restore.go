@@ -104,7 +104,7 @@ func downloadFiles(
 		if err != nil {
 			return "", err
 		}
-		summary := fmt.Sprintf("Restored the snapshot %.8s of %s from %s. "+
+		summary := fmt.Sprintf("Restored the backup %.8s of %s from %s. "+
 			"It is the full backup %.8s with %s, and has %s.",
 			chosen.ID, chosen.Of, done.Time.Format("2006-01-02T15:04:05.000Z"), chosen.Steps.Full.ID,
 			words.Count(done.Steps, "step"), words.Count(done.Records, "record"),
@@ -154,7 +154,7 @@ func choiceOf(of, snapshot string, before *time.Time) catalog.Choice {
 
 // restored returns the message about a snapshot.
 func restored(chosen repository.Chosen) string {
-	summary := fmt.Sprintf("Restored the snapshot %.8s of %s from %s.",
+	summary := fmt.Sprintf("Restored the backup %.8s of %s from %s.",
 		chosen.ID, chosen.Of, chosen.Time.UTC().Format(time.RFC3339))
 	return strings.Join(append([]string{summary}, chosen.Warnings...), " ")
 }

@@ -34,7 +34,7 @@ METHOD is Files for a backup of a volume, and API for records that were read fro
 restore --at can reach with a backup of files. With a dash, only a restore can find them out.
 
 PROVEN is when the backup was read back from the store. Only the last result is kept, so it is unknown for earlier
-backups. Steps are not read back.`,
+backups. A backup with steps has a dash, because steps are not read back.`,
 		Example: `  kubectl chroma backup list -A
   kubectl chroma backup list demo`,
 		Args: factory.Arguments(0, 1, "at most one name"),
@@ -113,7 +113,7 @@ func header() []string {
 // proofColumn says when a backup was proven. Nil: there is none.
 func proofColumn(of *v1.Backup) string {
 	switch {
-	case of == nil:
+	case of == nil, of.Continues != "":
 		return "-"
 	case of.Proven == nil:
 		return "unknown"

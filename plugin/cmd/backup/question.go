@@ -56,7 +56,7 @@ func (r *replacement) explanation(warnings []string) string {
 	}
 	lines = append(lines, r.old.Fate()...)
 	if r.old.IsStatic() {
-		lines = append(lines, "Warning: it has no provisioner. Without a free PersistentVolume, no server starts again.")
+		lines = append(lines, "No provisioner creates the new volume, so make sure that a PersistentVolume is free: kubectl get pv")
 	}
 	return strings.Join(slices.DeleteFunc(lines, func(line string) bool { return line == "" }), "\n")
 }
@@ -64,7 +64,8 @@ func (r *replacement) explanation(warnings []string) string {
 func (r *replacement) returningData() string {
 	chosen := r.chosen
 	if r.request.At != nil {
-		return fmt.Sprintf("A new volume gets the records as they were at %s, from the backup %.8s.",
+		return fmt.Sprintf("A new volume gets the records as they were at %s, from the backup %.8s.\n"+
+			"The later writes of all clients are left out.",
 			live.Timestamp(r.request.At.Time), chosen.Snapshot)
 	}
 	text := fmt.Sprintf("A new volume gets the backup %.8s, which has %s.\n",

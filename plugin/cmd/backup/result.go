@@ -96,7 +96,8 @@ func (r *replacement) printAbandoned(ctx context.Context) {
 	case last == nil, last.Snapshot == r.request.Snapshot && r.request.At == nil:
 		fmt.Fprintln(r.Streams.Out, "No backup has later writes. If there were any, only the old volume has them.")
 	default:
-		fmt.Fprintf(r.Streams.Out, "The backup %.8s has the abandoned writes until %s. Only the old volume can have more.\n",
-			last.Snapshot, live.Timestamp(last.Time.Time))
+		fmt.Fprintf(r.Streams.Out,
+			"The abandoned writes until %s are still in the backup %.8s. Any later ones are only on the old volume.\n",
+			live.Timestamp(last.Time.Time), last.Snapshot)
 	}
 }

@@ -28,7 +28,7 @@ func text(report transfer.Report, result v1.CopyResult, asked transfer.Options, 
 		}
 	}
 	for _, line := range slices.Concat(report.Refusals, report.Changes(), coverage(report, asked.Selection, known),
-		outcome(report, result, asked), warnings(report, known.leftOut(asked.Selection.Tenants, report))) {
+		outcome(report, result, asked), warnings(report, asked.Selection, known)) {
 		out.WriteString(printable(line) + "\n")
 	}
 	return out.String()
@@ -85,7 +85,7 @@ func details(c transfer.CollectionReport, applied bool) (lines []string) {
 }
 
 // warnings come last, because they limit what a verified copy means.
-func warnings(report transfer.Report, leftOut []string) []string {
+func warnings(report transfer.Report, chosen transfer.Selection, known knownTenants) []string {
 	lines := report.Warnings()
 	changed := slices.Clone(report.Late)
 	for _, c := range report.Collections {
@@ -97,7 +97,9 @@ func warnings(report transfer.Report, leftOut []string) []string {
 		lines = append(lines, fmt.Sprintf("Clients have changed %s meanwhile. Pause them, and copy again before you switch.",
 			transfer.Quoted(changed, len(changed))))
 	}
-	if len(leftOut) > 0 {
+	// A user who names a part of a tenant does not expect a copy of the whole server.
+	isPart := len(chosen.Tenants) > 0 && len(chosen.Databases)+len(chosen.Collections) > 0
+	if leftOut := known.leftOut(chosen.Tenants, report); len(leftOut) > 0 && !isPart {
 		lines = append(lines, fmt.Sprintf("The copy leaves out the %s %s. To copy each tenant, use --all-tenants.",
 			english.PluralWord(len(leftOut), "tenant", ""), transfer.Quoted(leftOut, len(leftOut))))
 	}
@@ -113,9 +115,9 @@ func coverage(report transfer.Report, chosen transfer.Selection, known knownTena
 	if len(report.Tenants) > 0 {
 		tenants = "the " + english.PluralWord(len(report.Tenants), "tenant", "") + " " + printable(strings.Join(report.Tenants, ", "))
 	}
-	line := fmt.Sprintf("Covered %s in %s of %s.", words.Count(report.Total().Records, "record"), words.Count(len(report.Collections), "collection"), tenants)
+	line := fmt.Sprintf("Compared %s in %s of %s.", words.Count(report.Total().Records, "record"), words.Count(len(report.Collections), "collection"), tenants)
 	if len(report.Tenants) == 0 && len(report.Collections) > 0 { // Only Vald has records without a tenant.
-		line = fmt.Sprintf("Covered %s.", words.Count(report.Total().Records, "record"))
+		line = fmt.Sprintf("Compared %s.", words.Count(report.Total().Records, "record"))
 	} else if report.AllTenants && len(report.Tenants) >= len(known.all) {
 		line += " The source has no other tenants."
 	}
@@ -128,7 +130,7 @@ func coverage(report transfer.Report, chosen transfer.Selection, known knownTena
 		lines = append(lines, "Chroma cannot list its tenants. If the source has others, name them with --tenant.")
 	}
 	for _, gap := range report.Gaps {
-		lines = append(lines, "Not covered: "+printable(gap))
+		lines = append(lines, "Not compared: "+printable(gap))
 	}
 	return lines
 }
@@ -165,6 +167,8 @@ func outcome(report transfer.Report, result v1.CopyResult, asked transfer.Option
 	switch {
 	case !report.Applied:
 		return append(lines, "Nothing was written.")
+	case result == v1.CopyVerified && !report.FoundDifference():
+		return append(lines, "The copy is verified.")
 	case result == v1.CopyVerified:
 		return append(lines, done+" The copy is verified.")
 	}

@@ -190,7 +190,7 @@ func TestReplaceInEachState(t *testing.T) {
 		before     func(*replacing)
 		jobs, want string
 	}{
-		"Ready":       {func(r *replacing) { r.edit("{backup: {keep: {last: 1}}}") }, saved, "bbbb0001 has the abandoned writes until 2026"},
+		"Ready":       {func(r *replacing) { r.edit("{backup: {keep: {last: 1}}}") }, saved, "are still in the backup bbbb0001"},
 		"BackupFails": {func(r *replacing) { r.failing = "backup" }, saved, "only on the old volume: the backup failed"},
 		"Hibernated":  {func(r *replacing) { r.edit("{hibernate: true}") }, unsaved, "No backup has later writes"},
 		"Terminating": {func(r *replacing) { r.remove(cluster.PersistentVolumeClaim()) }, saved, `"Delete"}}'`},
@@ -393,7 +393,7 @@ func TestReturnToUpgradedVolume(t *testing.T) {
 	old := r.backups[0].Image
 	r.edit("{image: docker.io/chromadb/chroma:1.5.90}")
 	r.edit("{image: " + old + "}")
-	r.do(replaceDemo, exit.Fine, "bbbb0001 has the abandoned")
+	r.do(replaceDemo, exit.Fine, "still in the backup bbbb0001")
 	if got := live.Text(r.demo(), "status", "image"); got != old {
 		t.Errorf("want the image %s, got %s", old, got)
 	}

@@ -228,7 +228,7 @@ func TestValdCopyBetweenClusters(t *testing.T) {
 			return address(pod)
 		}
 	}
-	const deletes, covered = fromRed + "--delete --dry-run", "Covered 2 records."
+	const deletes, covered = fromRed + "--delete --dry-run", "Compared 2 records."
 	cases := map[string]struct {
 		args   string
 		before func(*fixture.Server)
@@ -239,7 +239,7 @@ func TestValdCopyBetweenClusters(t *testing.T) {
 		"Delete":      {"--delete --yes", nil, exit.Fine, "The copy is verified.", numbers{"a": 0, "b": 1}},
 		"OnlyMissing": {"--only-missing", nil, exit.Fine, "The copy is verified.", numbers{"a": 0, "b": 0, "x": 1}},
 		"Asks":        {"", nil, exit.Usage, `to overwrite in vectors: "b"`, unchanged},
-		"DryRun":      {"--dry-run", nil, exit.Fine, "Covered 2 records.\n", unchanged},
+		"DryRun":      {"--dry-run", nil, exit.Fine, "Compared 2 records.\n", unchanged},
 		"Dimension":   {"--target-context wide", nil, exit.Refused, "cannot hold the vectors", unchanged},
 		"OneCluster":  {"--target-context blue", nil, exit.Refused, "the same Vald", unchanged},
 		"Stranger": {

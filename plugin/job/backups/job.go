@@ -2,7 +2,6 @@
 package backups
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -85,9 +84,11 @@ func CronJobOf(ctx context.Context, o *change.Options, v *live.View) (*batchv1.C
 	of := OwnerOf(v.Object)
 	object, err := o.Cluster.Find(ctx, cluster.CronJob(), v.Namespace(), of.CronJob())
 	if err == nil && object == nil {
-		why := cmp.Or(live.ConditionOf(v.Object, string(finding.BackupReady)).Message, "The function has not created it yet.")
-		err = exit.Errorf(exit.Refused, "%s has no CronJob %s. %s To see how to fix this: kubectl chroma explain %s",
-			change.Name(v.Object), of.CronJob(), why, of.Arguments())
+		advice := "The function has not created it yet. Wait with this command, and try again: kubectl chroma status --watch"
+		if why := live.ConditionOf(v.Object, string(finding.BackupReady)).Message; why != "" {
+			advice = finding.Append(why, "To see how to fix this: kubectl chroma explain")
+		}
+		err = exit.Errorf(exit.Refused, "%s has no CronJob %s. %s %s", change.Name(v.Object), of.CronJob(), advice, of.Arguments())
 	}
 	if err != nil {
 		return nil, err

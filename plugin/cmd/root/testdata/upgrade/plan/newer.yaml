@@ -59,8 +59,7 @@ steps:
   quiet: 1
 - at: 0
   conditions:
-  - message: Pod demo-1 is stopping. The function creates the next Pod after that,
-      because two servers on one volume damage the index.
+  - message: Pod demo-1 is stopping. The function creates the next Pod after that.
     reason: PodTerminating
     status: "False"
     type: ServerReady
