@@ -1,5 +1,5 @@
-# The clients of the Chroma. To add one, copy shop.yaml, and add the client to both lists below.
-# To revoke one, remove it from both lists. For the last one, delete this file. The data stays.
+# The clients of the Chroma. To add one, copy shop.yaml, and add the client in both places below.
+# To revoke one, remove it from both places. For the last one, delete this file. The data stays.
 apiVersion: external-secrets.io/v1
 kind: ExternalSecret
 metadata:

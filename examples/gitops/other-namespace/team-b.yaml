@@ -2,25 +2,25 @@
 apiVersion: v1
 kind: Namespace
 metadata:
-  name: press
+  name: team-b
 ---
 apiVersion: generators.external-secrets.io/v1alpha1
 kind: Password
 metadata:
   name: token
-  namespace: press
+  namespace: team-b
 spec: {length: 48, symbols: 0, noUpper: false, allowRepeat: true}
 ---
 # Through this store, clients.yaml reads the token of the application.
 apiVersion: external-secrets.io/v1
 kind: SecretStore
 metadata:
-  name: press
+  name: team-b
   namespace: team-a
 spec:
   provider:
     kubernetes:
-      remoteNamespace: press
+      remoteNamespace: team-b
       server:
         url: https://kubernetes.default
         caProvider: {type: ConfigMap, name: kube-root-ca.crt, key: ca.crt}
@@ -31,7 +31,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: token-reader
-  namespace: press
+  namespace: team-b
 rules:
 - {apiGroups: [""], resources: [secrets], verbs: [get], resourceNames: [blog-chroma]}
 ---
@@ -39,7 +39,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   name: token-reader
-  namespace: press
+  namespace: team-b
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: token-reader}
 subjects:
 - {kind: ServiceAccount, name: token-reader, namespace: team-a}
