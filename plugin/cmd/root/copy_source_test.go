@@ -49,6 +49,9 @@ func TestCopyKnowsTenants(t *testing.T) {
 	endsWith(t, run(""), exit.Fine, "The copy is verified.\nwarning: The copy leaves out the tenant \"acme\". To copy each tenant, use --all-tenants.")
 	endsWith(t, run("--dry-run -o yaml"), exit.Fine, "allTenants: false", "tenantsLeftOut:\n- acme")
 	endsWith(t, run("--all-tenants --database wiki"), exit.Fine, "1 record in 1 collection of the tenant acme.\n")
+	if got := run("--tenant acme --database wiki"); got.Code != exit.Fine || strings.Contains(got.Out, "--all-tenants") {
+		t.Errorf("want no advice to copy more than the chosen database, got:\n%s", got)
+	}
 	endsWith(t, run("--all-tenants"), exit.Fine, "The source has no other tenants.")
 	got, err := dataset.Read(t.Context(), to.Client, data.Tenants()...)
 	if diff := dataset.Diff(data, got); err != nil || diff != "" {
