@@ -52,8 +52,9 @@ func (r Result) Details() string {
 func (r Result) text(room int) string {
 	summary := []string{fmt.Sprintf("Restored the data of %s as it was at %s, from the backup %.8s.",
 		r.Snapshot.Of, coverage.Text(r.At), r.Snapshot.ID)}
-	if r.Rewound.Records > 0 { // With steps, the backup ends at that second, and a 0 would read like a failure.
-		summary = append(summary, "Later writes to "+words.Count(r.Rewound.Records, "record")+" are left out.")
+	// The restore reads no steps beyond the time, so with steps it has seen only some of the later writes.
+	if r.Rewound.Records > 0 && r.Snapshot.Steps == nil {
+		summary = append(summary, "That backup has later writes to "+words.Count(r.Rewound.Records, "record")+", which are left out.")
 	}
 	lines := []string{strings.Join(append(summary, r.Warnings...), " ")}
 	if r.Rewound.Misplaced > 0 {

@@ -9,10 +9,9 @@ func Data() []Entry {
 	first := advise("Change to <first> first, and wait until it is ready. The change was tested only from <first>.")
 	untested := do("To allow <untested> after a backup or a volume snapshot", "kubectl chroma allow untested-upgrade <name> -n <namespace>")
 	const onlyBackup = "An untested version can change the data so that only a backup brings the earlier version back."
-	const chromaOnVecturaDB = "From collections without SPANN, Chroma reads the records, documents " +
-		"and metadata, but not the sparse vectors, which stay in the data. " +
-		"Writes to collections with BM25 fail with the Python client. Other clients write records without their BM25 vectors, " +
-		"or keep the old vectors of documents that they change."
+	const chromaOnVecturaDB = "A collection without SPANN, sparse vectors and BM25 works as before. " +
+		"Sparse vectors stay in the data, although Chroma does not return them. " +
+		"With BM25, the Python client cannot write, and other clients leave the BM25 vectors missing or outdated."
 	return []Entry{
 		good(VersionAllowed, on(UpgradeBlocked), "<version> can open the data."),
 		good(DowngradeAllowed, on(UpgradeBlocked), "An annotation allows <version> on data that <data> has opened.", unneeded()),

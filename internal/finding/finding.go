@@ -88,6 +88,18 @@ func (f Finding) Message() string {
 	return text
 }
 
+// refusal is how the text about a refused image begins.
+var refusal = regexp.MustCompile(`^[A-Za-z ]+ refused: (.)`)
+
+// Risk is the text about a refused image without the refusal, for a command that is about to allow the image.
+func (f Finding) Risk() string {
+	text := f.Text()
+	if at := refusal.FindStringSubmatchIndex(text); at != nil {
+		return strings.ToUpper(text[at[2]:at[3]]) + text[at[3]:]
+	}
+	return text
+}
+
 // Append a sentence to a text. After a command it starts a new line, so that a user can copy the command.
 func Append(text, next string) string {
 	if lastCommand.MatchString(text) || lastFix.MatchString(text) {

@@ -125,3 +125,15 @@ func TestAppendKeepsCommandCopyable(t *testing.T) {
 		}
 	}
 }
+
+func TestRiskOmitsRefusal(t *testing.T) {
+	facts := Facts{"data": "Chroma 1.5.9", "version": "1.5.0", "pod": "demo-1"}
+	for why, want := range map[Reason]string{
+		Downgrade: "This data was opened by Chroma 1.5.9, newer than 1.5.0.",
+		PodReady:  "Pod demo-1 is ready.",
+	} {
+		if diff := cmp.Diff(want, New(why, facts).Risk()); diff != "" {
+			t.Errorf("%s: -want, +got:\n%s", why, diff)
+		}
+	}
+}

@@ -196,7 +196,8 @@ func (o *Options) Confirm(ctx context.Context, question string) error {
 // ask the user at the terminal. Without a terminal --yes is needed, since a script would hang.
 func (o *Options) ask(ctx context.Context, question string) error {
 	if !terminal.IsTerminal(o.Streams.In) {
-		return exit.Errorf(exit.Usage, "there is no terminal to answer this question; to confirm it, use --yes: %s", question)
+		o.say(question)
+		return exit.Errorf(exit.Usage, "there is no terminal to answer this question. To confirm it, use --yes")
 	}
 	_, _ = fmt.Fprintf(o.Streams.ErrOut, "%s [y/N] ", question)
 	answers := make(chan string, 1)

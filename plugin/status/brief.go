@@ -23,7 +23,7 @@ func (p printer) brief(s v1.Status) {
 	lines.briefPod(s)
 	lines.briefGateway(s.Gateway)
 	lines.pvc(s.PVC)
-	lines.volumeLines(s.Volume)
+	lines.volumeLines(s.Volume, s.PVC)
 	unready := slices.DeleteFunc(slices.Clone(s.Components), func(c v1.Component) bool { return c.Ready >= c.Wanted })
 	if len(s.Components) > 0 {
 		lines.line("Components", fmt.Sprintf("%d/%d ready", len(s.Components)-len(unready), len(s.Components)))

@@ -54,3 +54,12 @@ func TestRestoreDoesNotWaitAgainAtItsEnd(t *testing.T) {
 		t.Errorf("want %q, got %q", stepStarting, got)
 	}
 }
+
+func TestSpaceSaysWhenDiskIsShared(t *testing.T) {
+	for size, want := range map[int64]bool{10 << 30: false, 11 << 30: false, 90 << 30: true} {
+		s := v1.Status{Volume: &v1.Volume{Size: size}, PVC: &v1.PVC{Capacity: "10Gi"}}
+		if got := newPrinter(0, terminal.Palette{}, time.Now(), Brief).print(s); strings.Contains(got, "shares") != want {
+			t.Errorf("a file system of %d bytes: want a shared disk: %t, got:\n%s", size, want, got)
+		}
+	}
+}

@@ -109,11 +109,11 @@ func problemFirst(s v1.Status) string {
 	return s.Headline
 }
 
-// headerState returns the phase. The phase Completed of a Vald only means that Helm has deployed it, so the header adds if it is down.
+// headerState returns the phase. The phase Completed of a Vald only means that Helm has deployed it, so the header adds whether it serves.
 func headerState(s v1.Status) string {
-	isDown := live.Find(s.Conditions, string(finding.ServerReady)).Status == statusFalse
-	if s.Phase == string(valdv1.PhaseCompleted) && isDown {
-		return s.Phase + ", not ready"
+	if s.Phase == string(valdv1.PhaseCompleted) {
+		server := live.Find(s.Conditions, string(finding.ServerReady))
+		return s.Phase + map[string]string{statusTrue: ", ready", statusFalse: ", not ready"}[server.Status]
 	}
 	return terminal.Dash(s.Phase)
 }

@@ -97,7 +97,7 @@ func work(progress *v1.Progress) string {
 		return step
 	}
 	if progress.Done == 0 { // A short step prints only this line, and 0 % would look stuck.
-		return step + ", " + total
+		return step + ", " + total + " to go"
 	}
 	return fmt.Sprintf("%s, %d %% of %s", step, 100*min(progress.Done, progress.Total)/progress.Total, total)
 }

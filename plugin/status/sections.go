@@ -25,7 +25,7 @@ func (p printer) sections(s v1.Status) {
 	p.access(s)
 	p.line("Age", p.age(s.Created))
 	p.version(s)
-	p.volume(s.Volume)
+	p.volume(s.Volume, s.PVC)
 	p.pod(s)
 	p.gateway(s.Gateway)
 	p.components(s.Components)

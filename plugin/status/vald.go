@@ -96,7 +96,7 @@ func (p printer) vald(s v1.Status) {
 // crashLoss says what a crash of the agents would lose. Empty: that is unknown.
 func crashLoss(s v1.Status) string {
 	if s.Vald != nil {
-		return "A crash of the agents loses " + s.Vald.CrashLoses + "."
+		return "A crash of the agents would lose " + s.Vald.CrashLoses + "."
 	}
 	if saved := latest(s, string(finding.VectorsSaved)); saved.Status == statusTrue && s.Healthy {
 		return saved.Message

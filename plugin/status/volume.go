@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/api/resource"
+
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/internal/sizing"
@@ -50,20 +52,23 @@ func volumeOf(volume *report.Volume, status *chroma.VolumeStatus, memoryLimit in
 	return out
 }
 
-func (p printer) volume(volume *v1.Volume) {
+func (p printer) volume(volume *v1.Volume, pvc *v1.PVC) {
 	if volume != nil {
 		p.section("Volume")
-		p.volumeLines(volume)
+		p.volumeLines(volume, pvc)
 	}
 }
 
-func (p printer) volumeLines(volume *v1.Volume) {
+func (p printer) volumeLines(volume *v1.Volume, pvc *v1.PVC) {
 	if volume == nil {
 		return
 	}
 	space := fmt.Sprintf("%s used, %s free", words.Size(volume.Size-free(*volume)), words.Size(free(*volume)))
 	if volume.FreePages > 0 && p.isVerbose() {
 		space += ", of which " + words.Size(volume.FreePages) + " inside the database"
+	}
+	if sharesDisk(*volume, pvc) {
+		space += ", on a disk that the volume shares"
 	}
 	p.line("Space", space)
 	content := words.Count(volume.Collections, "collection") + ", " + words.Count(volume.Records, "record")
@@ -89,6 +94,15 @@ func (p printer) volumeLines(volume *v1.Volume) {
 	}
 	p.memory(*volume)
 	p.openFiles(*volume)
+}
+
+// sharesDisk says whether the file system is much larger than the volume, as with a folder of the Node.
+func sharesDisk(volume v1.Volume, pvc *v1.PVC) bool {
+	if pvc == nil {
+		return false
+	}
+	capacity, err := resource.ParseQuantity(pvc.Capacity)
+	return err == nil && volume.Size/2 > capacity.Value()
 }
 
 // free space for new writes. They use the free pages of the database first.

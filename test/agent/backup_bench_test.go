@@ -112,7 +112,7 @@ func BenchmarkRewind(b *testing.B) {
 	ordinary, toTime := 0.0, 0.0
 	for b.Loop() {
 		ordinary += restore("Restored the backup")
-		toTime += restore("Later writes to "+words.Count(count/10, "record"), "--at="+at.Format(time.RFC3339))
+		toTime += restore("later writes to "+words.Count(count/10, "record"), "--at="+at.Format(time.RFC3339))
 	}
 	b.ReportMetric(ordinary/float64(b.N), "s-ordinary")
 	b.ReportMetric(toTime/float64(b.N), "s-to-time")

@@ -105,7 +105,7 @@ func (s *scene) restoreDrafts() {
 		s.Fatal("history prints no command that restores")
 	}
 	at := command[slices.Index(command, "--at")+1]
-	s.says(s.shown(fine, append(command[2:], "--wait")...), "is backed up first", "as it was at "+at, "Later writes to 1,000 records")
+	s.says(s.shown(fine, append(command[2:], "--wait")...), "is backed up first", "as it was at "+at, "later writes to 1,000 records")
 	s.hasBooks("demo-restored", allBooks())
 	s.finds("demo-restored", books)
 	s.hasBooks("demo", finalBooks())

@@ -71,7 +71,7 @@ func deniedSingleNode(t *testing.T) {
 	s.forward("demo", "/api/v2/heartbeat", "heartbeat")
 	s.works("report demo -f " + filepath.Join(t.TempDir(), "report.tar.gz"))
 	s.works("upgrade check demo --image " + image("1.5.9"))
-	s.works("repair plain --yes")
+	s.works("repair plain --yes", "The check found no damage.")
 	s.works("compact demo --yes")
 
 	t.Log("A Job in another namespace needs the printed command")

@@ -112,7 +112,7 @@ func risks(verdict change.Verdict) string {
 	var lines []string
 	var told string
 	for _, found := range verdict.Findings {
-		line := found.Text()
+		line := found.Risk()
 		if background := finding.Lookup(found.Reason).Background; background != told {
 			line, told = line+" "+background, background
 		}

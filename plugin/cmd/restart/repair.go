@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -22,6 +23,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/live"
 	"github.com/function-chroma/function-chroma/plugin/status"
+	"github.com/function-chroma/function-chroma/plugin/terminal"
 )
 
 // NewRepair command: a restart with a full check of the volume.
@@ -66,7 +68,7 @@ func (o *options) repair(ctx context.Context, v *live.View) (change.Action, erro
 	restart := action.Write
 	action.Explanation = o.downtime
 	action.Question = fmt.Sprintf("Restart the server of %s, and check the database and all vectors?", change.Name(v.Object))
-	action.Failure = damagedDatabase(v.Pod.GetUID())
+	action.Failure, action.Result = o.awaitCheck(v.Pod.GetUID())
 	action.Write = func(ctx context.Context) error {
 		if !o.Dry() {
 			if err := live.RequestCheck(ctx, o.Cluster, v.Pod); err != nil {
@@ -82,7 +84,7 @@ func (o *options) repair(ctx context.Context, v *live.View) (change.Action, erro
 func (o *options) askDowntime(ctx context.Context, v *live.View) (string, error) {
 	volume, err := live.AskAgent(ctx, o.Cluster, v.Pod)
 	if failed, answered := errors.AsType[cluster.ServerError](err); answered && failed.Code == http.StatusInternalServerError {
-		return fmt.Sprintf("The agent cannot read the volume (%v), so the downtime is unknown. No request is answered while the agent checks the "+
+		return fmt.Sprintf("The agent cannot read the volume (%v), so the downtime is unknown. The server will be down while the agent checks the "+
 			"database and all vectors.\n%s", failed, v.ClientsDuring(0).Message), nil
 	}
 	if err != nil {
@@ -95,11 +97,16 @@ func (o *options) askDowntime(ctx context.Context, v *live.View) (string, error)
 	return explain(*volume) + "\n" + v.ClientsDuring(restartTime+timeFor(*volume, compared)).Message, nil
 }
 
-// damagedDatabase is the failure of a repair. Only the Pod after the deleted one has its result.
-func damagedDatabase(deleted types.UID) status.Failure {
-	return func(v *live.View) error {
+// awaitCheck fails at a damaged database, and prints a good result. Only the Pod after the deleted one has the result.
+func (o *options) awaitCheck(deleted types.UID) (status.Failure, func(error) error) {
+	var result string
+	failure := func(v *live.View) error {
 		found := v.Prepared()
-		if found == nil || found.State != chroma.VolumeDatabaseDamaged || v.Pod.GetUID() == deleted {
+		if found == nil || v.Pod.GetUID() == deleted {
+			return nil
+		}
+		result = goodResult(found.State, found.Collections)
+		if found.State != chroma.VolumeDatabaseDamaged {
 			return nil
 		}
 		damage := singlenode.DamageFinding(v.Chroma, v.Chroma.Status.Backup, found.Message).With(singlenode.Facts(v.Chroma))
@@ -109,6 +116,20 @@ func damagedDatabase(deleted types.UID) status.Failure {
 		}
 		return exit.Errorf(exit.Unhealthy, "%s", text)
 	}
+	return failure, func(waited error) error {
+		if waited == nil && result != "" {
+			_, waited = fmt.Fprintln(o.Streams.Out, "\n"+result)
+		}
+		return waited
+	}
+}
+
+// goodResult of a check. Empty: the status names a problem, or nothing was checked.
+func goodResult(state chroma.VolumeState, collections []string) string {
+	return map[chroma.VolumeState]string{
+		chroma.VolumeIntact:       "The check found no damage.",
+		chroma.VolumeIndexRebuilt: "The agent has built these indexes again: " + terminal.Escape(strings.Join(collections, ", ")) + ".",
+	}[state]
 }
 
 // Bytes of vectors that the agent compares in a second, and that it adds to an index in a second. Measured with two CPUs and 1,000,000 vectors of
@@ -126,8 +147,8 @@ func timeFor(volume report.Volume, speed int64) time.Duration {
 // explain how long the server is down, and what a restart does not repair.
 func explain(volume report.Volume) string {
 	seconds := func(speed int64) string { return duration.HumanDuration(timeFor(volume, speed)) }
-	text := fmt.Sprintf("No request is answered for about %s, while the agent compares all vectors. It checks the database too, which takes longer with many "+
-		"documents. If it finds damaged indexes, it builds them again before the server starts. This takes up to %s more.", seconds(compared), seconds(indexed))
+	text := fmt.Sprintf("The check will add about %s to the restart, or more if the database has many documents. "+
+		"If indexes are damaged, building them again adds up to %s.", seconds(compared), seconds(indexed))
 	if volume.Prepared == nil {
 		return text
 	}

@@ -98,7 +98,7 @@ func TestUnknownFormatShowsNoFigures(t *testing.T) {
 	cases := map[string]struct{ command, want, not string }{
 		"Status": {command: "status demo", want: "Content unknown: the agent cannot read this data format Indexes not checked", not: "0 records"},
 		"JSON":   {command: "status demo -o json", want: `"contentUnknown": true`, not: `"records"`},
-		"Repair": {command: "repair demo --dry-run=client", want: "neither check nor repair", not: "compares all vectors"},
+		"Repair": {command: "repair demo --dry-run=client", want: "neither check nor repair", not: "The check will add"},
 	}
 	for agent, volume := range agents {
 		for name, tc := range cases {

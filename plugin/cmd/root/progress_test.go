@@ -47,7 +47,7 @@ func TestStatusShowsProgress(t *testing.T) {
 		},
 		"History":    {reason: "An adopted volume gets its documents into the log.", container: "prepare", fault: logOf("prepare", `{"step":"CompleteHistory","done":1,"total":4}`), want: "completing the history, 25 % of 4 collections", shown: true},
 		"Rewind":     {reason: "A restore goes back to a second.", container: "restore", fault: logOf("restore", `{"step":"Rewind","done":1,"total":2}`), want: "undoing the later writes, 50 % of 2 records", shown: true},
-		"Erase":      {reason: "compact prints the same lines.", container: "prepare", fault: logOf("prepare", `{"step":"CompactLog","total":1}`), want: "erasing deleted data, 1 collection", shown: true},
+		"Erase":      {reason: "compact prints the same lines.", container: "prepare", fault: logOf("prepare", `{"step":"CompactLog","total":1}`), want: "erasing deleted data, 1 collection to go", shown: true},
 		"Shrink":     {reason: "This step counts nothing.", container: "prepare", fault: logOf("prepare", `{"step":"ShrinkDatabase"}`), want: "shrinking the database\n", shown: true},
 		"NewerAgent": {reason: "The step and its size are unknown.", container: "prepare", fault: logOf("prepare", `{"step":"Polish"}`), want: "at the step Polish\n", shown: true},
 		"OlderAgent": {reason: "Its log is empty.", container: "prepare", fault: logOf("prepare", ""), want: "The agent is checking the data"},
@@ -82,7 +82,8 @@ func TestRepairFailsWithDamagedDatabase(t *testing.T) {
 		code  exit.Code
 		want  string
 	}{
-		"Intact":  {reason: "The check found nothing.", before: damaged, after: intact, want: "Ready"},
+		"Intact":  {reason: "The check found nothing.", before: damaged, after: intact, want: "runs.\n\nThe check found no damage."},
+		"Rebuilt": {reason: "The check repaired an index.", before: intact, after: `{"state":"IndexRebuilt","collections":["books"]}`, want: "built these indexes again: books."},
 		"Damaged": {reason: "The server is ready all the same.", before: intact, after: damaged, code: exit.Unhealthy, want: "kubectl chroma copy demo demo-rescued -n default --all-tenants"},
 		"OldPod":  {reason: "The result of an earlier check does not count.", before: damaged, code: exit.TimedOut, want: "timed out"},
 	}

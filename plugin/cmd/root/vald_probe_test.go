@@ -54,9 +54,9 @@ func TestValdProbes(t *testing.T) {
 		code           exit.Code
 		want           string
 	}{
-		"Status":          {saved, "status", nil, exit.Fine, "not yet indexed (40)"},
+		"Status":          {saved, "status", nil, exit.Fine, "save their indexed vectors every"},
 		"StatusJSON":      {saved, "status -o json", nil, exit.Fine, `"stored": 5000, "unindexed": 20`},
-		"StatusInMemory":  {"vald-completed", "status", nil, exit.Fine, "only in memory: 30000 stored and 120 not yet indexed"},
+		"StatusInMemory":  {"vald-completed", "status", nil, exit.Fine, "only in memory: 30,000 stored and 120 not yet indexed"},
 		"StatusForbidden": {saved, "status", forbids, exit.Fine, "create pods/portforward"},
 		"StatusHangs":     {saved, "status", hangs, exit.Fine, "cannot ask vald-agent-0, vald-agent-1"},
 		"StatusMetrics":   {saved, "status", metrics(http.StatusNotFound), exit.Fine, "MetricsAPIMissing"},

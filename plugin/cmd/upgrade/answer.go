@@ -102,7 +102,11 @@ func wayBack(v *live.View, back change.Verdict) string {
 
 // textOf a way back: its risk, and the command that allows it.
 func textOf(back change.Verdict) string {
-	risk, fixes := back.Finding().Detail, back.Fixes()
+	found, fixes := back.Finding(), back.Fixes()
+	risk := found.Detail
+	if found.Reason == finding.ProductChange { // Its text says that VecturaDB has opened the data already.
+		risk = finding.Lookup(found.Reason).Background
+	}
 	switch {
 	case back.Allowed:
 		return "No extra steps needed."

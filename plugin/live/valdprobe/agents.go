@@ -19,6 +19,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/valdclient"
+	"github.com/function-chroma/function-chroma/internal/words"
 )
 
 var errUndescribed = errors.New("not every agent has described it")
@@ -144,13 +145,12 @@ func CrashLoss(agents []Agent, hasVolumes bool, saves values.Timer) string {
 	counted := len(agents) > 0 && Unanswered(agents) == nil
 	switch {
 	case !hasVolumes && counted:
-		return fmt.Sprintf("all vectors, because they are only in memory: %d stored and %d not yet indexed", stored, unindexed)
+		return fmt.Sprintf("all vectors, because they are only in memory: %s stored and %s not yet indexed",
+			words.Number(stored), words.Number(unindexed))
 	case !hasVolumes:
 		return "all vectors, because they are only in memory"
 	case saves.Never():
 		return "all writes since the agents started"
-	case counted:
-		return fmt.Sprintf("the writes that are not yet indexed (%d), and those indexed since the last save (%s)", unindexed, saves)
 	}
-	return fmt.Sprintf("the writes that are not yet indexed, and those indexed since the last save (%s)", saves)
+	return fmt.Sprintf("the unsaved writes. The agents save their indexed vectors %s", saves)
 }
