@@ -21,7 +21,7 @@ func (p *serverPod) isStoppedByLoss() bool {
 // needsData says whether an empty volume would be a loss.
 func (a assessment) needsData() bool {
 	isMarked := a.pvc != nil && a.pvc.GetAnnotations()[chroma.AnnotationNeedsData] == chroma.AnnotationTrue
-	return (isMarked || a.versions.Record.WithoutAttempt().HasData()) && !a.filling.allowsEmpty
+	return (isMarked || a.versions.Record.WithoutAttempt().WasServed()) && !a.filling.allowsEmpty
 }
 
 // restoreNeedsAgent says whether a server without the agent would start without its data.

@@ -202,6 +202,24 @@ func TestEmptiedVolumeWaitsForUser(t *testing.T) {
 	}
 }
 
+// The version of a failed upgrade stays the highest in the record, although it was never ready.
+func TestEmptiedVolumeWaitsAfterFailedUpgrade(t *testing.T) {
+	skip.Variant(t)
+	r := newRunWithSavedData(t, false)
+	ready, newer := r.spec.Spec.Image, chromas+":1.5.10"
+	r.SetImageFault(newer, simulator.ImageFault{NeverReady: true})
+	r.did(r.ask(newer))
+	r.Advance(3 * time.Minute)
+	r.must(r.Annotate(kindChroma, namespace, "demo", chroma.AnnotationAllowDowngrade, chroma.AnnotationTrue))
+	r.did(r.ask(ready))
+	r.Advance(3 * time.Minute)
+	if status := r.chroma("demo").Status; !r.serves(ready) || len(status.DataAhead) == 0 {
+		t.Fatalf("want the old server on data with a version that was never ready, got %+v", status)
+	}
+	r.emptyVolume()
+	r.wantRestore("Filling DataMissing DataMissing") //nolint:dupword // Two conditions have this reason.
+}
+
 func TestEmptiedVolumeWithoutBackupsStartsEmpty(t *testing.T) {
 	skip.Variant(t)
 	w := ready(t, image159)
