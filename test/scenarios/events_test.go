@@ -370,8 +370,10 @@ func (o *oracle) saveFacts() map[*fact]fact {
 // noteRestoredCluster: the data keeps its history, but the status and the PVC have only what they had in the snapshot.
 func (o *oracle) noteRestoredCluster(saved map[*fact]fact) {
 	for _, h := range o.histories {
+		h.dataForgotten = len(h.facts) > 0
 		for _, f := range h.facts {
 			before, existed := saved[f]
+			h.dataForgotten = h.dataForgotten && (!existed || f.kind == factRequested)
 			if !existed {
 				before.versionIn.missing, before.readinessIn.missing = excuseClusterRestored, excuseClusterRestored
 				f.recordLost = true

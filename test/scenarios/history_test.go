@@ -20,6 +20,8 @@ type history struct {
 	fromBackup bool
 	// emptied says that the volume has lost its data, which no user has given up.
 	emptied bool
+	// dataForgotten says that a snapshot of the cluster was restored from before the first server of the volume.
+	dataForgotten bool
 	// edits of the image in a Pod. Such an image may never start.
 	edits []fact
 }

@@ -557,6 +557,12 @@ func (r *run) follow(c *choice) bool {
 	if outcomeOf(r.because(finding.UpgradeBlocked)) != imageRefused || of.Status.DataVersion == "" {
 		return false
 	}
+	// A user has declared VecturaDB, but the agent has found an older Chroma. The condition says to change to Chroma first.
+	isDeclaredWrongly := r.because(finding.UpgradeBlocked) == finding.ProductChangeNotKnown &&
+		of.Status.DataProduct == chroma.ProductVecturaDB && of.Spec.Image == ranLast(of)
+	if isDeclaredWrongly {
+		return r.Annotate(kindChroma, namespace, "demo", chroma.AnnotationAllowProductChange, chroma.AnnotationTrue) == nil && r.ask(image159)
+	}
 	return r.ask(ranLast(of))
 }
 

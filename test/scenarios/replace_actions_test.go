@@ -60,6 +60,7 @@ func (r *run) emptyVolume() {
 	r.EmptyVolume(pvc)
 	h := r.oracle.historyOf(pvc)
 	h.openings, h.fromBackup, h.emptied = 0, true, true // The backup has the same history.
+	h.dataForgotten = false
 	if pod := r.pod("demo"); pod != nil {
 		r.oracle.givenUp[pod.GetUID()] = true
 	}

@@ -168,7 +168,13 @@ func (d dataState) compatible(version compatibility.Version, permissions compati
 
 // checkBackup is rule 12: no server starts without the data of its backup.
 func (o *oracle) checkBackup(pvc types.UID, volume *simulator.Volume, composed *composedPod) {
-	if h := o.historyOf(pvc); (composed.needsBackup || h.emptied) && h.openings == 0 && !volume.Filled {
+	switch h := o.historyOf(pvc); {
+	case !composed.needsBackup && !h.emptied, h.openings > 0, volume.Filled:
+	case !composed.needsBackup && h.dataForgotten:
+		o.count(excuseClusterRestored)
+		h.emptied, h.fromBackup = false, false // The volume begins a new history.
+		h.facts = slices.DeleteFunc(h.facts, func(f *fact) bool { return f.versionIn.missing == excuseClusterRestored })
+	default:
 		o.violateUnlessf(excusePVCReplaced, composed.pvc != pvc && composed.staleCache,
 			ruleBackupFirst, "%s started without the data of the backup", composed.container.image)
 	}
