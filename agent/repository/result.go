@@ -54,7 +54,8 @@ func (r Result) text(room int) string {
 		r.Snapshot.Of, coverage.Text(r.At), r.Snapshot.ID)}
 	// The restore reads no steps beyond the time, so with steps it has seen only some of the later writes.
 	if r.Rewound.Records > 0 && r.Snapshot.Steps == nil {
-		summary = append(summary, "That backup has later writes to "+words.Count(r.Rewound.Records, "record")+", which are left out.")
+		changed := words.Count(r.Rewound.Records, "record")
+		summary = append(summary, "That backup has later writes to "+changed+", which are left out.")
 	}
 	lines := []string{strings.Join(append(summary, r.Warnings...), " ")}
 	if r.Rewound.Misplaced > 0 {

@@ -51,7 +51,8 @@ func (r Record) Empty() bool { return len(r.Versions) == 0 && !r.Unknown && !r.N
 // HasData says whether a server was ready on the data.
 func (r Record) HasData() bool { return len(r.Versions) > len(r.Ahead) }
 
-// WasServed is like HasData, but also knows of a ready server whose version is not the highest, as after a failed upgrade.
+// WasServed is like HasData, but also knows of a ready server whose version is not the highest, as after a
+// failed upgrade.
 func (r Record) WasServed() bool { return r.HasData() || len(r.Versions) > 0 && !r.needsReadyImage() }
 
 // Data of the record, for a verdict. This function cannot read a newer record, so its data counts as unknown.

@@ -88,7 +88,8 @@ func CronJobOf(ctx context.Context, o *change.Options, v *live.View) (*batchv1.C
 		if why := live.ConditionOf(v.Object, string(finding.BackupReady)).Message; why != "" {
 			advice = finding.Append(why, "To see how to fix this: kubectl chroma explain")
 		}
-		err = exit.Errorf(exit.Refused, "%s has no CronJob %s. %s %s", change.Name(v.Object), of.CronJob(), advice, of.Arguments())
+		err = exit.Errorf(exit.Refused, "%s has no CronJob %s. %s %s",
+			change.Name(v.Object), of.CronJob(), advice, of.Arguments())
 	}
 	if err != nil {
 		return nil, err
