@@ -79,7 +79,7 @@ func TestReturnToChromaExplainsAllLimits(t *testing.T) {
 		for _, overrides := range []Overrides{{}, {v1alpha1.AnnotationAllowProductChange: "true"}} {
 			v := Judge(Question{Data: data(t, string(passage.From.Product)+" "+passage.From.String()), Wanted: passage.To, Overrides: overrides})
 			background := finding.Lookup(v.Finding().Reason).Background
-			for _, text := range []string{"SPANN", "not the sparse vectors", "BM25 fail with the Python client", "without their BM25 vectors", "old vectors"} {
+			for _, text := range []string{"SPANN", "Chroma does not return them", "With BM25, the Python client cannot write", "BM25 vectors missing", "outdated"} {
 				if !strings.Contains(background, text) {
 					t.Errorf("from %s: the background does not say %q: %s", passage.From.Title(), text, background)
 				}
