@@ -26,8 +26,9 @@ func TestKubectlCommandsOfDocs(t *testing.T) {
 	// Crossplane would define this kind of docs/guides/composition.md.
 	s.define(t, open("platform.example.org", "v1alpha1", "VectorStore", "vectorstores", extv1.NamespaceScoped),
 		open("apiextensions.crossplane.io", "v2", "CompositeResourceDefinition", "compositeresourcedefinitions", extv1.ClusterScoped))
-	// A reader has installed Crossplane.
-	if output, err := shell("kubectl create namespace crossplane-system"); err != nil {
+	// A reader has installed Crossplane, and Flux for docs/guides/tenants.md.
+	s.define(t, open("kustomize.toolkit.fluxcd.io", "v1", "Kustomization", "kustomizations", extv1.NamespaceScoped))
+	if output, err := shell("kubectl create namespace crossplane-system; kubectl create namespace flux-system"); err != nil {
 		t.Fatalf("%v: %s", err, output)
 	}
 	pages, err := filepath.Glob("../../docs/*/*.md")
