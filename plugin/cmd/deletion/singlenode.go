@@ -136,7 +136,7 @@ func (o *options) data(ctx context.Context, v *live.View, policy chroma.PVCDelet
 	case v.PVC == nil:
 		return o.say("It has no PVC %s.", name)
 	case policy == chroma.PVCDelete && !o.wait:
-		return o.say("Its PVC %s is deleted too. The data stays on the disk only if the PersistentVolume has the reclaim policy Retain.", name)
+		return o.say("Its PVC %s is deleted too. If the PersistentVolume has the reclaim policy Retain, the data stays on the disk.", name)
 	case policy == chroma.PVCRetain && !o.wait:
 		return o.say("Its PVC %s is kept. To use it again, create a Chroma with the name %s.", name, v.Name())
 	}
