@@ -76,7 +76,8 @@ func TestGatewaySpreadsOverZones(t *testing.T) {
 	}
 }
 
-// Kubernetes looks for the Pods of a deleted Node every 20 s, and then waits 40 s.
+// Kubernetes looks for the Pods of a deleted Node every 20 s, and then waits 40 s. That wait can end just after a look,
+// so it removes them up to a minute later than those of a tainted Node.
 func TestDeletedNode(t *testing.T) {
 	s := newScene(t, 1)
 	s.addWorkers()
@@ -88,7 +89,7 @@ func TestDeletedNode(t *testing.T) {
 		s.kubectl("delete", "node", old.Spec.NodeName)
 		deleted := time.Now()
 		s.statusNames("demo", "Evicted")
-		n.waitBack(untilBack + 40*time.Second - time.Since(deleted))
+		n.waitBack(untilBack + time.Minute - time.Since(deleted))
 	})
 }
 
