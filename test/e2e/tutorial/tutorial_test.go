@@ -54,7 +54,7 @@ func TestTutorial(t *testing.T) {
 		t.Fatal(err)
 	}
 	install, lessons, _ := strings.Cut(string(page), "\n## Create the Chroma\n")
-	up, python := printed(t, install, "`(make up[^`]*)`")[0], t.TempDir()
+	up, python := printed(t, install, "`(make up && [^`]*)`")[0], t.TempDir()
 	t.Cleanup(func() {
 		shell(t, printed(t, install, "`(make down)`")...)
 		if found := traces(t); len(found) > 0 {
@@ -68,7 +68,7 @@ func TestTutorial(t *testing.T) {
 	commands := printed(t, lessons, block)
 	output := shell(t, append([]string{
 		"python3 -m venv " + python, "source " + python + "/bin/activate", printed(t, install, "`(pip install [^`]*)`")[0],
-		up + " || exit", // Otherwise kubectl would use the current context.
+		up + " || exit", // set -e ignores a failure before &&.
 		"export {https_proxy,HTTPS_PROXY}=" + offline.URL + " {no_proxy,NO_PROXY}=localhost,127.0.0.1",
 	}, slices.Insert(commands, len(commands)-1, detour)...)...)
 	for _, want := range printed(t, lessons, "It prints `([^`]*)`") {
@@ -106,12 +106,13 @@ func says(t *testing.T, output, want string) {
 }
 
 // shell runs commands in one Bash, without Docker and without the variables of make and of other tests.
+// Its kubeconfig is empty, so that no command can reach your current context.
 func shell(t *testing.T, commands ...string) string {
 	t.Helper()
 	script := "PS4='+ $SECONDS s: '; trap 'kill $(jobs -p) 2>/dev/null || true' EXIT\n" + strings.Join(commands, "\n")
 	cmd := exec.CommandContext(context.WithoutCancel(t.Context()), "bash", "-exo", "pipefail", "-c", script)
 	ours := regexp.MustCompile(`^(MAKE\w*|E2E_\w*|CACHE|PACKAGED|KUBECONFIG|RESTIC|VERSITYGW|GOFLAGS|CGO_ENABLED)=`)
-	cmd.Env = append(slices.DeleteFunc(os.Environ(), ours.MatchString), "DOCKER_HOST=unix:///dev/null")
+	cmd.Env = append(slices.DeleteFunc(os.Environ(), ours.MatchString), "DOCKER_HOST=unix:///dev/null", "KUBECONFIG="+os.DevNull)
 	var output strings.Builder
 	both := io.MultiWriter(&output, t.Output())
 	cmd.Dir, cmd.Stdout, cmd.Stderr = root, both, both
