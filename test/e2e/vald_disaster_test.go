@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"syscall"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -94,9 +95,7 @@ func (v *valdVictim) isHalfFilled() (string, bool) {
 }
 
 func (v *valdVictim) killServer() {
-	if !killContainer(v.valdAgents()[0].Status.ContainerStatuses[0].ContainerID) {
-		v.Fatal("cannot find the process of an agent")
-	}
+	v.signal(v.valdAgents()[0], syscall.SIGKILL)
 }
 
 func (v *valdVictim) loseRecords() (undo func()) {

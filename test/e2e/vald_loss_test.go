@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
 	"time"
 
@@ -76,12 +77,14 @@ func (s *valdScene) harmSecondAgent(files string, harm func(string) error) {
 	s.Helper()
 	s.waitSaved()
 	volume := read[corev1.PersistentVolumeClaim](s.scene, kindPVC, "vald-agent-pvc-vald-agent-1").Spec.VolumeName
+	agent := s.valdAgents()[1]
+	s.signal(agent, syscall.SIGSTOP) // Otherwise its next save could undo the harm.
 	paths, err := filepath.Glob(filepath.Join(s.node.Folder(), "volumes", volume, "index", files))
 	s.must(err)
 	for _, path := range paths {
 		s.must(harm(path))
 	}
-	s.kill(s.valdAgents()[1])
+	s.kill(agent)
 }
 
 func (s *valdScene) waitRestartsInCronJob(want bool) {

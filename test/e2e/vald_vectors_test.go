@@ -153,9 +153,7 @@ func (s *valdScene) waitSaved() {
 func (s *valdScene) kill(pods ...corev1.Pod) {
 	s.Helper()
 	for _, pod := range pods {
-		if !killContainer(pod.Status.ContainerStatuses[0].ContainerID) {
-			s.Fatalf("cannot find the process of %s", pod.Name)
-		}
+		s.signal(pod, syscall.SIGKILL)
 	}
 	// The kubelet restarts the container meanwhile. If that agent misses its SIGTERM, Vald's grace period keeps the Pod for 40 minutes.
 	s.deletePods(pods, "--grace-period=1")
@@ -177,15 +175,19 @@ func (s *valdScene) deletePods(pods []corev1.Pod, flags ...string) {
 	s.waitServing()
 }
 
-// killContainer finds the processes of a container by their cgroup.
-func killContainer(reference string) (killed bool) {
-	_, id, _ := strings.Cut(reference, "://")
+// signal finds the processes of a Pod's first container by their cgroup.
+func (s *valdScene) signal(pod corev1.Pod, signal syscall.Signal) {
+	s.Helper()
+	_, id, _ := strings.Cut(pod.Status.ContainerStatuses[0].ContainerID, "://")
 	files, _ := filepath.Glob("/proc/[0-9]*/cgroup")
+	sent := false
 	for _, file := range files {
 		if groups, _ := os.ReadFile(file); id != "" && bytes.Contains(groups, []byte(id)) {
 			process, err := strconv.Atoi(filepath.Base(filepath.Dir(file)))
-			killed = err == nil && syscall.Kill(process, syscall.SIGKILL) == nil || killed
+			sent = err == nil && syscall.Kill(process, signal) == nil || sent
 		}
 	}
-	return killed
+	if !sent {
+		s.Fatalf("cannot find the process of %s", pod.Name)
+	}
 }
