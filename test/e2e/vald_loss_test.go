@@ -84,7 +84,8 @@ func (s *valdScene) harmSecondAgent(files string, harm func(string) error) {
 	for _, path := range paths {
 		s.must(harm(path))
 	}
-	s.kill(agent)
+	// After a kill, the kubelet could start the container once more, and that agent would save its empty index.
+	s.deletePods([]corev1.Pod{agent}, "--grace-period=1")
 }
 
 func (s *valdScene) waitRestartsInCronJob(want bool) {
