@@ -10,6 +10,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/duration"
 	"k8s.io/utils/ptr"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -55,7 +56,7 @@ func (d decision) refusedSwitch() finding.Finding {
 func (d decision) rolloutFinding() finding.Finding {
 	available := finding.New(
 		finding.GatewayAvailable,
-		finding.Facts{"hold-timeout": d.gateway.Spec.HoldTimeoutOrDefault().String()},
+		finding.Facts{"hold-timeout": duration.HumanDuration(d.gateway.Spec.HoldTimeoutOrDefault())},
 	)
 	deployment := d.gateway.observed.deployment
 	if deployment == nil || rolledOut(deployment) {
