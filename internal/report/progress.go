@@ -19,6 +19,8 @@ const (
 	StepWaitForVolume Step = "WaitForVolume"
 	// StepDownload counts the bytes of a backup.
 	StepDownload Step = "Download"
+	// StepReadForCheck counts the bytes of a backup that is only compared with its target.
+	StepReadForCheck Step = "ReadForCheck"
 	// StepReplay counts the writes to one collection that the steps of a continuous backup add.
 	StepReplay Step = "Replay"
 	// StepCheckDatabase counts tables.

@@ -16,6 +16,8 @@ const (
 	StepCompare Step = "comparing"
 	StepWrite   Step = "writing"
 	StepDelete  Step = "deleting"
+	// StepCheck is a comparison that only finds out whether a restore can run.
+	StepCheck Step = "checking"
 )
 
 // Progress in one collection of the source.

@@ -67,6 +67,8 @@ func work(progress *v1.Progress) string {
 		step = "waiting until no other server on the node uses the volume"
 	case report.StepDownload:
 		step, total = "downloading the backup", words.Size(progress.Total)
+	case report.StepReadForCheck:
+		step, total = "reading the backup to check it", words.Size(progress.Total)
 	case report.StepReplay:
 		step, total = "adding the steps of the continuous backup", words.Count(progress.Total, "write")
 	case report.StepCheckDatabase:

@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -117,4 +118,36 @@ func TestImportIntoChromaInUse(t *testing.T) {
 	}})
 	defer spoiling.Close()
 	wantEnd(t, secret, with("--only-missing", "--server="+spoiling.URL), 4, "--overwrite", "returns another vector")
+}
+
+func TestPlanNamesItsOwnSteps(t *testing.T) {
+	skip.Slow(t)
+	s, address, folder := startStore(t), emptyChroma(t), t.TempDir()
+	s.create("demo")
+	secret := s.secret("demo", password)
+	data := dataset.Data{dataset.Default("docs"): {Space: "l2", Records: points(map[string]float32{"a": 1})}}
+	must(t, data.Load(t.Context(), client.New(address)))
+	_, err := archive.Save(t.Context(), withTenants(address, transfer.DefaultTenant), folder, nil)
+	must(t, err)
+	saveFolder(t, secret, folder, "--host=apps/demo", "--tag=format=records-1")
+
+	for flag, want := range map[string][]string{
+		"--plan":       {string(report.StepReadForCheck), "checking"},
+		"--plan=false": {string(report.StepDownload), "comparing"},
+	} {
+		command := agent(t, "import", flag, "--only-missing", "--server="+address, "--folder="+t.TempDir(), "--of=apps/demo",
+			"--into=apps/demo", "--restic="+restic(t), "--termination-log="+os.DevNull)
+		command.Env = append(command.Env, secret...)
+		log, err := command.CombinedOutput()
+		var got []string
+		if progress := report.LastProgress(string(log)); progress != nil {
+			got = append(got, string(progress.Step))
+		}
+		if step := regexp.MustCompile(`(?m)^(\w+) \S*docs`).FindSubmatch(log); step != nil {
+			got = append(got, string(step[1]))
+		}
+		if diff := cmp.Diff(want, got); err != nil || diff != "" {
+			t.Errorf("%s: %v: -want, +got:\n%s\n%s", flag, err, diff, log)
+		}
+	}
 }

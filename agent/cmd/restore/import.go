@@ -108,11 +108,34 @@ func (i Import) choose(ctx context.Context, repo repository.Repository) (reposit
 	return chosen, err
 }
 
-func download(ctx context.Context, repo repository.Repository, chosen repository.Chosen, folder string, out io.Writer) (
-	*archive.Archive, error,
-) {
+// A plan and the restore after it both download and compare. The plan names these steps differently, because the
+// restore would otherwise seem to start twice.
+
+func (i Import) logDownload(out io.Writer) func(report.Progress) {
+	log := report.Log(out)
+	return func(progress report.Progress) {
+		if i.Plan {
+			progress.Step = report.StepReadForCheck
+		}
+		log(progress)
+	}
+}
+
+func (i Import) logRecords(out io.Writer) func(transfer.Progress) {
+	log := records.LogProgress(out)
+	return func(progress transfer.Progress) {
+		if i.Plan {
+			progress.Step = transfer.StepCheck
+		}
+		log(progress)
+	}
+}
+
+func (i Import) download(
+	ctx context.Context, repo repository.Repository, chosen repository.Chosen, folder string, out io.Writer,
+) (*archive.Archive, error) {
 	err := repo.Fetch(ctx, chosen.Backup, folder, func() error {
-		return repo.Restore(ctx, chosen.ID, folder, report.Log(out))
+		return repo.Restore(ctx, chosen.ID, folder, i.logDownload(out))
 	})
 	if err != nil {
 		return nil, err
@@ -133,7 +156,7 @@ func (i Import) apply(
 		return transfer.Report{}, err
 	}
 	options.OnlyMissing, options.Confirmed, options.DryRun = i.OnlyMissing, i.Overwrite, i.Plan
-	options.Progress = records.LogProgress(out)
+	options.Progress = i.logRecords(out)
 	restore := from.Restore
 	// Older plugins pass no --into. They promise that the chosen collections have nothing but the backup.
 	if i.OnlyMissing || i.Overwrite || !options.Selection.All() && i.Into != "" {
@@ -182,7 +205,7 @@ func (i Import) restore(ctx context.Context, to transfer.Target, out io.Writer) 
 	if err != nil {
 		return "", err
 	}
-	from, err := download(ctx, repo, chosen, folder, out)
+	from, err := i.download(ctx, repo, chosen, folder, out)
 	if err != nil {
 		return "", err
 	}

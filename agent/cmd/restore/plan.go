@@ -52,7 +52,7 @@ func (i Import) plan(ctx context.Context, to transfer.Target, out io.Writer) (re
 			return foundRecords(chosen), err
 		}
 	}
-	from, err := download(ctx, repo, chosen, folder, out)
+	from, err := i.download(ctx, repo, chosen, folder, out)
 	if err == nil {
 		_, err = i.apply(ctx, chosen, from, to, out)
 	}

@@ -45,6 +45,10 @@ func TestStatusShowsProgress(t *testing.T) {
 			reason: "Another container restores.", container: "restore", fault: logOf("restore", `{"step":"Download","done":536870912,"total":1073741824}`),
 			want: "downloading the backup, 50 % of 1.0 GiB", shown: true,
 		},
+		"Check": {
+			reason: "A check writes nothing yet.", container: "restore", fault: logOf("restore", `{"step":"ReadForCheck","done":1,"total":2}`),
+			want: "reading the backup to check it, 50 % of 2 B", shown: true,
+		},
 		"History":    {reason: "An adopted volume gets its documents into the log.", container: "prepare", fault: logOf("prepare", `{"step":"CompleteHistory","done":1,"total":4}`), want: "completing the history, 25 % of 4 collections", shown: true},
 		"Rewind":     {reason: "A restore goes back to a second.", container: "restore", fault: logOf("restore", `{"step":"Rewind","done":1,"total":2}`), want: "undoing the later writes, 50 % of 2 records", shown: true},
 		"Erase":      {reason: "compact prints the same lines.", container: "prepare", fault: logOf("prepare", `{"step":"CompactLog","total":1}`), want: "erasing deleted data, 1 collection to go", shown: true},
