@@ -47,7 +47,7 @@ type follower struct {
 	printed  int
 	finished bool
 	document string
-	// omitsSuccess leaves out the line of a successful restore, which the caller prints as its result.
+	// omitsSuccess leaves out the last lines of a successful restore, which the caller prints as its result.
 	omitsSuccess bool
 	// lastLine that was printed.
 	lastLine string
@@ -115,6 +115,7 @@ func (f *follower) copyLog(ctx context.Context, of attempt) error {
 		return err
 	}
 	defer log.Close()
+	isResult := false
 	for number, lines := 1, bufio.NewReader(log); ; number++ {
 		line, err := lines.ReadString('\n')
 		switch {
@@ -126,10 +127,11 @@ func (f *follower) copyLog(ctx context.Context, of attempt) error {
 		if progress := report.LastProgress(line); progress != nil {
 			line = status.DescribeProgress(progress)
 		}
+		isResult = isResult || f.omitsSuccess && strings.HasPrefix(line, "Restored ")
 		switch text := strings.TrimSuffix(line, "\n"); {
 		case strings.HasPrefix(line, "{"):
 			f.document = line
-		case f.omitsSuccess && strings.HasPrefix(text, "Restored "):
+		case isResult:
 		case number > f.printed:
 			f.printed = number
 			f.lastLine = text

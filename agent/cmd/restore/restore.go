@@ -139,7 +139,7 @@ func (r Restore) restoreAt(
 		return "", err
 	}
 	if details := result.Details(); details != result.Message() {
-		fmt.Fprintf(out, "%s\n\nIn short:\n", details)
+		fmt.Fprintf(out, "In full: %s\n\nIn short:\n", details)
 	}
 	return result.Message(), nil
 }

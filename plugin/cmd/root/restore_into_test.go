@@ -114,6 +114,19 @@ func (r *restoring) demo() *unstructured.Unstructured {
 	return r.Get(cluster.Chroma(), "default", "demo")
 }
 
+func TestRestorePrintsItsResultOnce(t *testing.T) {
+	const message = "Restored the records.\nCollections left out: \"a\" and 1 more."
+	r := newRestoring(t, "backup")
+	r.write = ending{message: message, log: "In full: Restored the records.\nCollections left out: \"a\", \"b\".\n" + message + "\n"}
+	got := r.Command(strings.Fields(intoDemo + "--yes -n default --timeout=5m")...)
+	if got.Code != exit.Fine || !strings.HasSuffix(got.Out, message+"\n") {
+		t.Errorf("want the result at the end of the output, got:\n%s", got)
+	}
+	if !strings.Contains(got.Err, `"a", "b"`) || strings.Contains(got.Err, "1 more") {
+		t.Errorf("want the whole list in the progress, and no line of the result, got:\n%s", got)
+	}
+}
+
 func TestRestoreIntoContinuesAfterFailure(t *testing.T) {
 	for _, state := range []string{"backup", "claim-backed", "distributed-ready", "vald-completed"} {
 		t.Run(state, func(t *testing.T) {
