@@ -86,7 +86,9 @@ func (t Tables) Delete(ctx context.Context, row int64) error {
 func (t Tables) DeleteAll(ctx context.Context, c *Collection) error {
 	return t.indexingOnce(ctx, func(t Tables) error {
 		for {
-			row, err := t.Number(ctx, `SELECT id FROM embeddings WHERE segment_id = ? LIMIT 1`, c.MetadataSegment)
+			// Without the order, the statistics of the tuning make SQLite pass other collections for each record.
+			row, err := t.Number(ctx, `SELECT id FROM embeddings WHERE segment_id = ? ORDER BY embedding_id LIMIT 1`,
+				c.MetadataSegment)
 			if err != nil || row == 0 {
 				return err
 			}

@@ -80,3 +80,25 @@ func ContinueHistory(ctx context.Context, db sqlite.Writer) error {
 	}
 	return BeginHistory(ctx, db, since)
 }
+
+// ProvenSince returns the start of a history, or a later second if records are older than their first entries, as after
+// chromadb-ops. Their earlier states are lost. Entries that the agent has merged or written back are no younger than
+// the start.
+func ProvenSince(ctx context.Context, db sqlite.Reader, collections []Collection, since time.Time) (time.Time, error) {
+	for i := range collections {
+		// SQLite takes created_at from the row with the minimum.
+		// Without CROSS, the statistics of the tuning make it read the whole log again for each record.
+		second, err := db.Number(ctx, `SELECT unixepoch(max(first.created_at))
+			FROM (SELECT id, min(seq_id), created_at FROM embeddings_queue WHERE topic = ? GROUP BY id) first
+			CROSS JOIN embeddings e ON e.segment_id = ? AND e.embedding_id = first.id
+			WHERE e.created_at < first.created_at`,
+			collections[i].Topic(), collections[i].MetadataSegment)
+		if err != nil {
+			return since, err
+		}
+		if second > since.Unix() {
+			since = time.Unix(second, 0).UTC()
+		}
+	}
+	return since, nil
+}

@@ -30,7 +30,7 @@ func coveredTimes(
 	if err == nil && covered.From.IsZero() {
 		covered.From, err = deriveHistory(ctx, db, collections)
 	} else if err == nil {
-		covered.From, err = provenSince(ctx, db, collections, covered.From)
+		covered.From, err = chromadb.ProvenSince(ctx, db, collections, covered.From)
 	}
 	if err != nil || !s.Copied.IsZero() {
 		return coverage.Span{From: covered.From, To: secondBefore(s.Copied)}, err
@@ -68,26 +68,4 @@ func deriveHistory(ctx context.Context, db *sqlite.Stopped, collections []chroma
 		return time.Time{}, err
 	}
 	return chromadb.HistorySince(ctx, db)
-}
-
-// provenSince returns the start of a history, or a later second if records are older than their first entries, as after
-// chromadb-ops. Their earlier states are lost. Entries that the agent has merged or written back are no younger than
-// the start.
-func provenSince(
-	ctx context.Context, db sqlite.Reader, collections []chromadb.Collection, since time.Time,
-) (time.Time, error) {
-	for i := range collections {
-		// SQLite takes created_at from the row with the minimum.
-		second, err := db.Number(ctx, `SELECT unixepoch(max(first.created_at))
-			FROM (SELECT id, min(seq_id), created_at FROM embeddings_queue WHERE topic = ? GROUP BY id) first
-			JOIN embeddings e ON e.segment_id = ? AND e.embedding_id = first.id WHERE e.created_at < first.created_at`,
-			collections[i].Topic(), collections[i].MetadataSegment)
-		if err != nil {
-			return since, err
-		}
-		if second > since.Unix() {
-			since = time.Unix(second, 0).UTC()
-		}
-	}
-	return since, nil
 }

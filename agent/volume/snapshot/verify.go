@@ -94,7 +94,7 @@ func Verify(ctx context.Context, folder string) (found Contents, err error) {
 	found.History.From, err = log.TrustedHistory(ctx, v, s)
 	if !found.History.From.IsZero() {
 		found.History.To = secondBefore(s.Copied)
-		found.History.From, err = provenSince(ctx, v, found.All, found.History.From)
+		found.History.From, err = chromadb.ProvenSince(ctx, v, found.All, found.History.From)
 	}
 	return found, err
 }
