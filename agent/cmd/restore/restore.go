@@ -139,6 +139,7 @@ func (r Restore) restoreAt(
 		return "", err
 	}
 	if details := result.Details(); details != result.Message() {
+		// The plugin hides the log from the line that begins with "Restored", so the details must begin otherwise.
 		fmt.Fprintf(out, "In full: %s\n\nIn short:\n", details)
 	}
 	return result.Message(), nil

@@ -86,7 +86,7 @@ func (t Tables) Delete(ctx context.Context, row int64) error {
 func (t Tables) DeleteAll(ctx context.Context, c *Collection) error {
 	return t.indexingOnce(ctx, func(t Tables) error {
 		for {
-			// Without the order, the statistics of the tuning make SQLite pass other collections for each record.
+			// Without the order, the statistics of the tuning make SQLite scan the table again for each record.
 			row, err := t.Number(ctx, `SELECT id FROM embeddings WHERE segment_id = ? ORDER BY embedding_id LIMIT 1`,
 				c.MetadataSegment)
 			if err != nil || row == 0 {
