@@ -17,6 +17,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
 	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
@@ -168,7 +169,6 @@ func (h *history) wantIntactForAgentOf(release, folder string) {
 	h.t.Helper()
 	status := h.prepareWithAgentOf(release, h.copyOf(folder), "other")
 	if release == firstRelease && status.State == v1alpha1.VolumeIndexRebuilt && h.firstAgentMisjudges(h.copyOf(folder), status.Collections) {
-		excuseFirstAgentCosine.use(h.t)
 		status.State = v1alpha1.VolumeIntact
 	}
 	if status.State != v1alpha1.VolumeIntact || status.Message != "" {
@@ -177,20 +177,31 @@ func (h *history) wantIntactForAgentOf(release, folder string) {
 }
 
 // firstAgentMisjudges says whether the first agent takes all these collections for damaged, whichever agent ran before it. It expects
-// normalized vectors after Chroma has forgotten the space cosine of 0.x.
+// normalized vectors after Chroma has forgotten the space cosine of 0.x. It also checks an index without records, which Chroma does not load.
 func (h *history) firstAgentMisjudges(folder string, names []string) bool {
 	db, err := chromadb.Open(h.t.Context(), folder, sqlite.OpenStopped)
 	must(h.t, err)
 	defer db.Close()
 	inspection, err := volume.Inspect(h.t.Context(), db)
 	must(h.t, err)
-	misjudged := map[string]bool{}
+	misjudged := map[string]excuse{}
 	for _, c := range inspection.Collections {
-		if c.WasCosine && !c.Cosine() {
-			misjudged[c.Name] = true
+		// With "written", only a file of IDs that names no record gives ErrNone.
+		_, err := hnsw.Open(chromadb.IndexFolder(db, &c.Collection), c.Dimension, true)
+		switch {
+		case c.WasCosine && !c.Cosine():
+			misjudged[c.Name] = excuseFirstAgentCosine
+		case errors.Is(err, hnsw.ErrNone):
+			misjudged[c.Name] = excuseFirstAgentEmpty
 		}
 	}
-	return len(names) > 0 && !slices.ContainsFunc(names, func(name string) bool { return !misjudged[name] })
+	if len(names) == 0 || slices.ContainsFunc(names, func(name string) bool { return misjudged[name] == noExcuse }) {
+		return false
+	}
+	for _, name := range names {
+		misjudged[name].use(h.t)
+	}
+	return true
 }
 
 // asOfFirstAgent makes an unpacked backup what the first agent exported: the same pages, and of the state only the version record.

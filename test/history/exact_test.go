@@ -18,6 +18,8 @@ import (
 // leastRecall tells a search that misses a part of the records from an approximate one. TestHistories compares the quality of indexes.
 const leastRecall = 0.8
 
+var errOtherVector = errors.New("another vector")
+
 // has says whether the server has a collection.
 func (s *served) has(p place) bool {
 	_, _, err := p.open(s.t, s.client())
@@ -67,7 +69,7 @@ func (s *served) differences(p place, want map[string]record) error {
 			excuseNormalizedVector.use(s.t)
 			vectors[id] = normalized(r.vector)
 		default:
-			return fmt.Errorf("the vector of %q: want %v, got %v", id, head(r.vector), head(got[id].vector))
+			return fmt.Errorf("%w for %q: want %v, got %v", errOtherVector, id, head(r.vector), head(got[id].vector))
 		}
 	}
 	return errors.Join(s.searchTexts(chroma, collection, want), s.searchVectors(p, chroma, collection, vectors), s.searchSparse(p, collection.ID, want))

@@ -34,6 +34,9 @@ const (
 	excuseReplacedDatabase  excuse = "ReplacedDatabase"
 	excusePartialFork       excuse = "PartialFork"
 	excuseFirstAgentCosine  excuse = "FirstAgentCosine"
+	excuseFirstAgentEmpty   excuse = "FirstAgentEmpty"
+	excuseFirstAgentUpdate  excuse = "FirstAgentUpdate"
+	excuseUpdateWithoutLog  excuse = "UpdateWithoutLog"
 )
 
 // excuses has all of them, each with a fixed history that fails without it.
@@ -53,6 +56,9 @@ func excuses() map[excuse]func(*testing.T) {
 		excuseReplacedDatabase:  eraseInReplacedDatabase,
 		excusePartialFork:       killDuringFork,
 		excuseFirstAgentCosine:  rollBackWithForgottenSpace,
+		excuseFirstAgentEmpty:   rollBackWithTornEmptyIndex,
+		excuseFirstAgentUpdate:  rollBackAfterUpdateOfOnlyRecord,
+		excuseUpdateWithoutLog:  loseUpdateWithoutLog,
 	}
 }
 
@@ -102,8 +108,10 @@ func reportExcuses(to io.Writer) {
 func TestEachExcuseIsNeeded(t *testing.T) {
 	t.Parallel()
 	skip.Slow(t)
-	// A backup that lacks vectors also lacks neighbours.
-	implied := map[excuse][]excuse{excuseBackupWithoutLog: {excuseIncompleteBackup}}
+	implied := map[excuse][]excuse{
+		excuseBackupWithoutLog: {excuseIncompleteBackup}, // A backup that lacks vectors also lacks neighbours.
+		excuseFirstAgentUpdate: {excuseUnsavedUpdate},
+	}
 	for e, story := range excuses() {
 		t.Run(string(e), func(t *testing.T) {
 			t.Parallel()

@@ -147,6 +147,38 @@ func rollBackWithForgottenSpace(t *testing.T) {
 	l.wantIntactForAgentOf(firstRelease, l.folder)
 }
 
+func rollBackWithTornEmptyIndex(t *testing.T) {
+	l, s := begin(t, "1.5.9", agentNow)
+	send, all := l.create(docs, "l2", 2), l.upsertFirst(4)
+	send(all)
+	send(request{place: docs, verb: "delete", ids: all.ids})
+	s.stop()
+	must(t, os.Truncate(filepath.Join(l.folder, l.segments()[docs], "header.bin"), 0))
+	l.prepare(l.folder)
+	l.wantIntactForAgentOf(firstRelease, l.folder)
+	s = l.serveWithAgent(l.folder)
+	l.writer.chroma = s.client()
+	send(l.upsertFirst(10))
+	s.killAndRestart()
+	s.want("after new writes to the torn index", l.writer.journal.contents())
+}
+
+func rollBackAfterUpdateOfOnlyRecord(t *testing.T) {
+	l := newLeak(t, "1.5.9", true)
+	s := l.start(agentFirst)
+	l.writer.chroma = s.client()
+	l.updateOnlyRecord()
+	s.stop()
+	l.firstAgentMissedUpdate(l.start(agentFirst))
+}
+
+func loseUpdateWithoutLog(t *testing.T) {
+	l, s := begin(t, "1.5.9", agentWithoutLog)
+	purgeLog(l.updateOnlyRecord())
+	s.stop()
+	l.lostUpdateWithoutLog()
+}
+
 func buildPoorIndex(t *testing.T) {
 	l, s := begin(t, "1.5.9", agentNone)
 	l.createWith(docs, []byte(`{"hnsw":{"space":"l2","max_neighbors":2,"ef_construction":2,"ef_search":10}}`))(l.upsertFirst(300))

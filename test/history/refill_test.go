@@ -155,12 +155,12 @@ func (s *served) hasDeletedElements(p place) bool {
 }
 
 // wantIntactAfterKill checks a copy of the volume. It accepts only the old vectors that the quick check would find too,
-// and only if the log has the right ones.
-func (l *timeline) wantIntactAfterKill() {
+// and only if the log has the right ones. It says whether there were any.
+func (l *timeline) wantIntactAfterKill() (hadOldVectors bool) {
 	repaired := l.copyOf(l.folder)
 	status := l.prepare(repaired)
 	if status.State == v1alpha1.VolumeIntact {
-		return
+		return false
 	}
 	db, err := chromadb.Open(l.t.Context(), l.copyOf(l.folder), sqlite.OpenStopped)
 	must(l.t, err)
@@ -186,4 +186,5 @@ func (l *timeline) wantIntactAfterKill() {
 	defer s.stop()
 	s.emptied = l.writer.journal.emptied()
 	s.want("after the repair of old vectors", l.writer.journal.contents())
+	return true
 }

@@ -154,6 +154,8 @@ type timeline struct {
 	editedCopy bool
 	// needsLog says that only the log shows which sparse vectors the clients of the last server have removed.
 	needsLog bool
+	// ended says that an excuse has accepted a lost update, so no further server runs.
+	ended bool
 }
 
 func newTimeline(t *testing.T, seed uint64) *timeline {
@@ -168,6 +170,9 @@ func newTimeline(t *testing.T, seed uint64) *timeline {
 
 // run one server until it is killed.
 func (l *timeline) run(with agent) {
+	if l.ended {
+		return
+	}
 	if with == chroma0 {
 		l.beginWithChroma0()
 		return
@@ -185,6 +190,9 @@ func (l *timeline) run(with agent) {
 	defer s.stop()
 	if with != agentNone {
 		s.emptied, s.normalized = l.writer.journal.emptied(), l.writer.forgotten.inIndex
+		if l.ended = with == agentFirst && l.firstAgentMissedUpdate(s); l.ended {
+			return
+		}
 		s.want("after the start", l.writer.journal.contents())
 	}
 	l.writer.use(s, l.version, l.servers)
@@ -200,6 +208,7 @@ func (l *timeline) run(with agent) {
 		l.writer.forgotten.refillLog()
 	}
 	if with == agentNone {
+		l.stop(with, s)
 		return
 	}
 	copied, backedUp := time.Now(), backUp(l.t, l.folder)
@@ -211,9 +220,8 @@ func (l *timeline) run(with agent) {
 		}
 	}
 	s.want("after the writes", l.writer.journal.contents())
-	s.stop()
-	if with == agentNow { // The next start would repair what a compaction has broken, and hide the fault.
-		l.wantIntactAfterKill()
+	if l.stop(with, s); l.ended {
+		return
 	}
 	if with != agentWithoutLog && l.writer.oneIn(3) {
 		alone := l.serve(backedUp.unpack(l.t))
@@ -228,6 +236,15 @@ func (l *timeline) run(with agent) {
 		l.restoreEdited(backedUp)
 	}
 	l.restore(with, backedUp, copied)
+}
+
+// stop a server, and check what it has left.
+func (l *timeline) stop(with agent, s *served) {
+	s.stop()
+	if with == agentNow { // The next start would repair what a compaction has broken, and hide the fault.
+		l.wantIntactAfterKill()
+	}
+	l.ended = (with == agentNone || with == agentWithoutLog) && l.lostUpdateWithoutLog()
 }
 
 // choose the next server, and return the agent that prepares it.

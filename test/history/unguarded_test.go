@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"testing"
 
 	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
 )
@@ -22,12 +23,17 @@ func (h *history) keepUnguarded() {
 func (h *history) lostWithoutAgent(p place, id string, wrong []float32) bool {
 	written := h.model[p][id]
 	return slices.ContainsFunc(h.unguarded, func(then *history) bool {
-		logged := fmt.Sprintf(`SELECT count(*) FROM embeddings_queue WHERE vector = x'%x';`, hnsw.Encode(written))
-		if !slices.Equal(written, then.model[p][id]) || sqlite3(h.t, then.folder, logged) != "0" {
+		if !slices.Equal(written, then.model[p][id]) || isLogged(h.t, then.folder, written) {
 			return false
 		}
 		s := then.serve(then.copyOf(then.folder))
 		defer s.stop()
 		return same(wrong, s.view(p, nil).vectors[id])
 	})
+}
+
+// isLogged says whether an entry of the log has a vector.
+func isLogged(t *testing.T, folder string, vector []float32) bool {
+	t.Helper()
+	return sqlite3(t, folder, fmt.Sprintf(`SELECT count(*) FROM embeddings_queue WHERE vector = x'%x';`, hnsw.Encode(vector))) != "0"
 }
