@@ -91,8 +91,11 @@ func judge(v *live.View, out *v1.Status, conditions []v1.Condition) {
 		out.Headline += " "
 	}
 	out.Headline += cmp.Or(text, attention.Reason)
-	if found.Reason == finding.RestoreIncomplete {
+	switch found.Reason {
+	case finding.RestoreIncomplete:
 		fixes = withRepeatedRestore(v, fixes)
+	case finding.RestoreWaiting:
+		fixes = withContinuedReplacement(v, fixes)
 	}
 	out.NextSteps = stepsOf(fixes)
 	if first.Command != "" {

@@ -99,12 +99,38 @@ func withRepeatedRestore(v *live.View, fixes []finding.Fix) []finding.Fix {
 	if last == nil {
 		return fixes
 	}
-	request := v.LastRestoreRequest()
-	if !request.Choice.All() && !last.LacksData() {
+	if !v.LastRestoreRequest().Choice.All() && !last.LacksData() {
 		return fixes
 	}
+	others := slices.DeleteFunc(fixes, func(fix finding.Fix) bool { return len(fix.Command) == 0 })
+	repeat := finding.Fix{Purpose: "Correct the cause. Then repeat the restore", Command: repeatCommand(v)}
+	return slices.Insert(others, 0, repeat)
+}
+
+// withContinuedReplacement begins with the command that gives up the old PVC, because only the plugin deletes a PVC.
+func withContinuedReplacement(v *live.View, fixes []finding.Fix) []finding.Fix {
+	if !awaitsPVCDeletion(restoreOf(v.Restore())) {
+		return fixes
+	}
+	command := repeatCommand(v)
+	if at := v.LastRestoreRequest().At; at != nil {
+		command = append(command, "--at", live.Timestamp(at.Time))
+	}
+	command = append(command, "--replace")
+	return slices.Insert(fixes, 0, finding.Fix{Purpose: "To continue an interrupted restore", Command: command})
+}
+
+// awaitsPVCDeletion says whether a replacement has been requested, and the old volume is still in use.
+func awaitsPVCDeletion(last *v1.Restore) bool {
+	return last != nil && last.Phase == string(chroma.RestoreFilling) && last.Data == string(chroma.DataInUse) &&
+		last.Replacement != ""
+}
+
+// repeatCommand returns the command that asks for the last restore again, without a replacement of the volume.
+func repeatCommand(v *live.View) []string {
+	request := v.LastRestoreRequest()
 	command := []string{
-		"kubectl", "chroma", "restore", fmt.Sprintf("%.8s", cmp.Or(last.Snapshot, request.Snapshot, "latest")),
+		"kubectl", "chroma", "restore", fmt.Sprintf("%.8s", cmp.Or(v.Restore().Snapshot, request.Snapshot, "latest")),
 		"--into", factsOf(v)["target"], "-n", v.Namespace(),
 	}
 	for _, flag := range [][]string{
@@ -123,6 +149,5 @@ func withRepeatedRestore(v *live.View, fixes []finding.Fix) []finding.Fix {
 		command = append(command, "--overwrite")
 	case chroma.RefuseExisting:
 	}
-	others := slices.DeleteFunc(fixes, func(fix finding.Fix) bool { return len(fix.Command) == 0 })
-	return slices.Insert(others, 0, finding.Fix{Purpose: "Correct the cause. Then repeat the restore", Command: command})
+	return command
 }

@@ -352,6 +352,27 @@ func TestReplaceContinuesAfterEachStep(t *testing.T) {
 	r.do(intoDemo+"--replace", exit.Usage, "Replace the volume")
 }
 
+func TestStatusContinuesInterruptedReplacement(t *testing.T) {
+	for name, test := range map[string]struct{ flags, told string }{
+		"Latest": {"", "--snapshot=aaaa1111"},
+		"Time":   {"--at 10m", "--at=2026-01-01T00:50:00Z"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := newReplacing(t, "backup")
+			r.stopAt(replaceDemo+test.flags, "/persistentvolumeclaims/")
+			shown := r.Command("status", "demo", "-n=default").Out
+			_, next, _ := strings.Cut(shown, " kubectl chroma restore aaaa1111 ")
+			next, _, _ = strings.Cut(next, "\n")
+			if !strings.HasSuffix(next, "--replace") || strings.Contains(shown, "Restoring the backup") {
+				t.Fatalf("want the command that continues the restore, got:\n%s", shown)
+			}
+			r.do("restore aaaa1111 --yes "+next, exit.Fine, "runs already", "Restored the files.")
+			r.wantTold(test.told, true)
+			r.wantPolicies("Retain", "Delete")
+		})
+	}
+}
+
 func TestReplaceKeepsRelativeTime(t *testing.T) {
 	r := newReplacing(t, "backup")
 	r.stopAt(replaceDemo+"--at 10m", chroma.AnnotationRestore+`"`)
@@ -409,7 +430,8 @@ func TestReturnToEmptiedVolumeSavesNothing(t *testing.T) {
 	r.Advance(2 * time.Minute)
 	r.do(replaceDemo, exit.Fine)
 	r.jobs = nil
-	r.do("volume accept demo --yes --volume "+r.volume(0), exit.Unhealthy, "without its data", "--volume "+r.volume(1))
+	r.do("volume accept demo --yes --volume "+r.volume(0), exit.Unhealthy, "without its data",
+		"To return to the newer volume: kubectl chroma volume accept -n default demo --volume "+r.volume(1))
 	if diff := cmp.Diff([]string{"backup"}, r.jobs); diff != "" {
 		t.Errorf("only the newer volume needs a backup: -want, +got:\n%s", diff)
 	}

@@ -124,7 +124,10 @@ func (c *comeback) checkPermissions(ctx context.Context) error {
 
 func (c *comeback) run(ctx context.Context) error {
 	for _, step := range []func(context.Context) error{c.save, c.stop, c.cancelRestore, c.bind, c.start} {
-		if err := step(ctx); err != nil {
+		switch err := step(ctx); {
+		case errors.Is(err, errEmptied): // The same command would not bring the data back.
+			return fmt.Errorf("%w\n%s", err, c.wayOut())
+		case err != nil:
 			return fmt.Errorf("%w\nTo continue: %s", err, replace.ReturnCommand(c.view.Object, c.retained))
 		}
 	}
@@ -300,8 +303,17 @@ func errIfEmptied(v *live.View) error {
 	if last.EmptiedPVC != v.Chroma.Status.PVCUID && !isRefilled && !startedEmpty {
 		return nil
 	}
-	return exit.Errorf(exit.Unhealthy, "the volume has come back without its data, so latest is unchanged. "+
-		"Return to the newer volume, or see: kubectl chroma status %s", change.Arguments(v.Object))
+	return exit.Errorf(exit.Unhealthy, "%w, so latest is unchanged", errEmptied)
+}
+
+var errEmptied = errors.New("the volume has come back without its data")
+
+// wayOut of a volume without data.
+func (c *comeback) wayOut() string {
+	if newer := live.Text(c.newer.PV, "metadata", "name"); newer != "" {
+		return "To return to the newer volume: " + replace.ReturnCommand(c.view.Object, newer)
+	}
+	return "To see the next step: kubectl chroma status " + change.Arguments(c.view.Object)
 }
 
 // refusalOfImage is an error if no server starts until the user acts. Only the agent sees the version of a volume.
