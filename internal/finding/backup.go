@@ -30,6 +30,7 @@ func Backup() []Entry {
 		problem(BackupRepositoryDamaged, on(BackupReady), "The backup from <time> succeeded, but the repository fails its check, so older backups may not restore.",
 			do("Find out what deletes files in the store, like a lifecycle rule. Bring the files back if you can. "+
 				"Then check the repository with another backup", backUpNow),
+			advise("If the files cannot come back, the warning lasts until the damaged backups have expired or are deleted."),
 			advise("To test one backup, run restic check --read-data ID.")),
 		lossEntry(),
 		problem(BackupCannotStart, on(BackupReady), "A backup cannot start.",

@@ -21,6 +21,8 @@ func continuousOf(v *live.View) *v1.ContinuousBackup {
 	switch {
 	case v.LastStepSaved():
 		out.Message, out.DelaySeconds = "The last step has saved all writes", new(0.0)
+	case v.Volume == nil && v.SingleNode() && v.Chroma.Spec.Hibernate:
+		out.Message = "It is not confirmed that the last step has saved all writes"
 	case v.Volume == nil:
 		out.Message = "Unknown, because the agent does not answer"
 	case v.Volume.Continuous == nil:

@@ -241,7 +241,7 @@ func print(f factory.Factory, found []explanation) error {
 			continue
 		}
 		text += palette.Fields("Meaning", one.meaning, "Reasons", strings.Join(one.reasons, ", "))
-		if entry := finding.Lookup(finding.Reason(one.reason)); one.reason != "" && len(one.nextSteps) == 0 && (entry.Level == finding.Good || len(entry.Fixes) == 0) {
+		if needsNothing(one) {
 			text += palette.Fields("Fix", "Nothing needs to be done.")
 		}
 		text += palette.Steps(one.nextSteps, terminal.DefaultWidth)
@@ -251,6 +251,13 @@ func print(f factory.Factory, found []explanation) error {
 	}
 	_, err := fmt.Fprint(f.Streams.Out, text)
 	return err
+}
+
+// needsNothing says whether neither the table nor the message has advice.
+func needsNothing(one explanation) bool {
+	entry := finding.Lookup(finding.Reason(one.reason))
+	hasAdvice := len(one.nextSteps) > 0 || strings.Contains(one.message, "kubectl ")
+	return one.reason != "" && !hasAdvice && (entry.Level == finding.Good || len(entry.Fixes) == 0)
 }
 
 // isGood tells whether a condition of an object needs no explanation.

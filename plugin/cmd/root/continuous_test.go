@@ -82,6 +82,15 @@ func TestOnlyConfirmedLastStepIsClaimed(t *testing.T) {
 	}
 }
 
+func TestHibernatedStatusBlamesNoAgent(t *testing.T) {
+	server := fixture.Serve(t, fixture.Load(t, "hibernated")...)
+	set("Chroma", "demo", `{spec: {backup: {schedule: "0 3 * * *", repositorySecret: {name: store}, continuous: {}}}}`)(server)
+	got := fixture.Run(t, server, "", "status", "demo")
+	if !strings.Contains(got.Out, "Continuous   It is not confirmed that the last step has saved all writes") {
+		t.Errorf("want the state of the last step, got:\n%s", got)
+	}
+}
+
 func TestStatusShowsWarningsOfWorkingBackups(t *testing.T) {
 	const current = `{conditions: [{type: ContinuousBackupReady, status: "True", reason: ContinuousCurrent, message: "New writes are backed up continuously`
 	for status, want := range map[string]bool{

@@ -70,6 +70,23 @@ func TestFixesMatchMode(t *testing.T) {
 	}
 }
 
+func TestExplainDeniesNoAdviceOfMessage(t *testing.T) {
+	const otherBackups = "To restore another one: kubectl chroma restore latest --of old --into demo -n default"
+	for message, wantsNothing := range map[string]bool{"The repository is new.": true, otherBackups: false} {
+		objects := fixture.Load(t, "distributed-sysdb") // The plugin takes these conditions as they are.
+		for _, object := range objects {
+			if object.GetKind() == "Chroma" {
+				condition := map[string]any{"type": "DataRestored", "status": "True", "reason": "StartedEmpty", "message": message}
+				_ = unstructured.SetNestedSlice(object.Object, []any{condition}, "status", "conditions")
+			}
+		}
+		got := fixture.Run(t, fixture.Serve(t, objects...), "", "explain", "demo", "-n", "default")
+		if !strings.Contains(got.Out, "StartedEmpty") || strings.Contains(got.Out, "Nothing needs to be done") != wantsNothing {
+			t.Errorf("%s: want no fix: %t, got:\n%s", message, wantsNothing, got)
+		}
+	}
+}
+
 func TestSharedReasonIsExplainedOnce(t *testing.T) {
 	got := fixture.Run(t, fixture.Serve(t, fixture.Load(t, "vald-completed")...), "", "explain", "vor/demo", "-n", "default")
 	for _, want := range []string{"The phase is complete.", "WaitingClusterCreate: ", "WaitingCreateVrs: ", "Completed: "} {

@@ -184,7 +184,7 @@ func TestBlockedRestore(t *testing.T) {
 	r.run("restore bbbb --into demo --yes --timeout 5s", exit.TimedOut, "chromas")
 	r.run("restore --cancel --into demo", exit.Usage, "", "serves and backs up")
 	r.run("restore --cancel --into demo --yes", exit.Fine, "chromas")
-	r.run("status demo --watch --timeout 1m", exit.Fine, "", "records can be missing")
+	r.run("status demo --watch --timeout 1m", exit.Fine, "", "records of its backup can be missing")
 }
 
 func TestRestoreNoticesOtherRequest(t *testing.T) {
