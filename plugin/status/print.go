@@ -80,7 +80,7 @@ func (p printer) ordinaryStep(s v1.Status) string {
 	if p.isVerbose() || !slices.ContainsFunc(s.Conditions, isWait) || worstProblem(s).Reason != "" {
 		return ""
 	}
-	if s.Attention == string(finding.RestoreWaiting) && awaitsPVCDeletion(s.Restore) { // This wait may need the user.
+	if s.Attention == string(finding.RestoreWaiting) && stillUsesOldVolume(s.Restore) { // This wait may need the user.
 		return ""
 	}
 	return ordinaryStepOf(s)

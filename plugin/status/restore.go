@@ -109,7 +109,7 @@ func withRepeatedRestore(v *live.View, fixes []finding.Fix) []finding.Fix {
 
 // withContinuedReplacement begins with the command that gives up the old PVC, because only the plugin deletes a PVC.
 func withContinuedReplacement(v *live.View, fixes []finding.Fix) []finding.Fix {
-	if !awaitsPVCDeletion(restoreOf(v.Restore())) {
+	if !stillUsesOldVolume(restoreOf(v.Restore())) {
 		return fixes
 	}
 	command := repeatCommand(v)
@@ -120,8 +120,8 @@ func withContinuedReplacement(v *live.View, fixes []finding.Fix) []finding.Fix {
 	return slices.Insert(fixes, 0, finding.Fix{Purpose: "To continue an interrupted restore", Command: command})
 }
 
-// awaitsPVCDeletion says whether a replacement has been requested, and the old volume is still in use.
-func awaitsPVCDeletion(last *v1.Restore) bool {
+// stillUsesOldVolume says whether a replacement has been requested, and the old volume is still in use.
+func stillUsesOldVolume(last *v1.Restore) bool {
 	return last != nil && last.Phase == string(chroma.RestoreFilling) && last.Data == string(chroma.DataInUse) &&
 		last.Replacement != ""
 }

@@ -70,7 +70,7 @@ func TestFixesMatchMode(t *testing.T) {
 	}
 }
 
-func TestExplainDeniesNoAdviceOfMessage(t *testing.T) {
+func TestExplainCountsCommandInMessageAsFix(t *testing.T) {
 	const otherBackups = "To restore another one: kubectl chroma restore latest --of old --into demo -n default"
 	for message, wantsNothing := range map[string]bool{"The repository is new.": true, otherBackups: false} {
 		objects := fixture.Load(t, "distributed-sysdb") // The plugin takes these conditions as they are.
