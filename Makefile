@@ -324,9 +324,9 @@ histories-ci: $(RESTIC) $(VERSITYGW) ## Run the few histories that CI runs.
 OLD_CHROMAS := $(foreach version,0.4.24 0.5.23 0.6.3 1.0.21,$(CACHE)/old/$(version)/bin/chroma)
 
 .PHONY: applications-test
-applications-test: $(CACHE)/applications/requirements.txt $(OLD_CHROMAS) $(RESTIC) ## Test Python applications through the gateway, and on copies of old folders.
+applications-test: $(CACHE)/applications/requirements.txt $(OLD_CHROMAS) $(RESTIC) ## Run applications, a browser and Chroma's own tests through the gateway, and test copies of old folders.
 	go build -o $(BIN)/agent ./agent
-	AGENT=$(BIN)/agent PYTHON=$(CACHE)/applications/bin/python OLD_PYTHONS=$(CACHE)/old $(TEST) -tags tools -count=1 -v ./test/applications
+	AGENT=$(BIN)/agent PYTHON=$(CACHE)/applications/bin/python OLD_PYTHONS=$(CACHE)/old $(TEST) -tags tools -count=1 -v -timeout 60m $(if $(RUN),-run '$(RUN)') ./test/applications
 
 $(CACHE)/old/%/bin/chroma:
 	python3 -m venv --clear $(CACHE)/old/$*

@@ -5,20 +5,15 @@ package applications
 import (
 	"encoding/json"
 	"maps"
-	"net"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/test/support/mounted"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
@@ -79,44 +74,5 @@ func createTenant(t *testing.T, chroma *server.Server) {
 		if err := client.New(chroma.URL).Call(t.Context(), http.MethodPost, created[0], map[string]string{"name": created[1]}, nil); err != nil {
 			t.Fatal(err)
 		}
-	}
-}
-
-// protect a server with its agent and a gateway, with TLS. It returns the variables that all applications share.
-func protect(t *testing.T, volume string, chroma *server.Server, forWatch ...string) []string {
-	t.Helper()
-	whole, limited := t.TempDir(), t.TempDir()
-	mounted.Secret(t, whole, map[string]string{"reader.audit": "audit"})
-	mounted.Secret(t, limited, map[string]string{
-		"shop":   "{token: shop, tenant: acme, database: shop}",
-		"search": "{token: search, tenant: acme, database: shop, readOnly: true}",
-		"team":   "{token: team, tenant: acme}",
-	})
-	secured := httptest.NewTLSServer(nil)
-	defer secured.Close()
-	certificate := mounted.Certificate(t, secured.TLS.Certificates[0])
-	run := func(arguments ...string) (address string) {
-		address = server.FreeAddress(t)
-		arguments = append(arguments,
-			"--proxy="+address, "--address=127.0.0.1:0", "--tokens="+whole, "--limited-tokens="+limited, "--certificate="+certificate)
-		command := exec.CommandContext(t.Context(), os.Getenv("AGENT"), arguments...)
-		if err := command.Start(); err != nil {
-			t.Fatalf("cannot start the agent, run make applications-test: %v", err)
-		}
-		t.Cleanup(func() { command.Wait() })
-		return address
-	}
-	proxy := run(append([]string{"watch", "--folder=" + volume, "--server=" + chroma.URL}, forWatch...)...)
-	gateway := run("gateway", "--server=https://"+proxy, "--hibernated=127.0.0.1:0")
-	probe := client.NewVia("https://"+gateway, secured.Client())
-	for began := time.Now(); probe.Heartbeat(t.Context()) != nil; time.Sleep(50 * time.Millisecond) {
-		if time.Since(began) > time.Minute {
-			t.Fatal("timed out waiting for the gateway")
-		}
-	}
-	host, port, _ := net.SplitHostPort(gateway)
-	return []string{
-		"CHROMA_HOST=" + host, "CHROMA_PORT=" + port, "CHROMA_SSL=true", "CHROMA_TENANT=acme",
-		"CA=" + filepath.Join(certificate, "tls.crt"), "SECOND_TOKEN=team",
 	}
 }
