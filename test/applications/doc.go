@@ -1,3 +1,3 @@
-// Package applications tests Python applications with limited tokens, through the gateway and the agent, and on copies.
-// make applications-test runs it.
+// Package applications runs the code of other projects through the gateway and the agent: Python applications,
+// a page in a browser, and Chroma's own tests. It also tests copies. make applications-test runs it.
 package applications
