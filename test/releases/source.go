@@ -19,6 +19,7 @@ const (
 	C = "0951e6af"
 	D = "e7d5cfa4"
 	E = "7fd5bb64"
+	F = "43fb73ee"
 )
 
 // HasSteps says whether a release has continuous backups.
