@@ -7,7 +7,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"sync"
 
 	"golang.org/x/sys/unix"
 )
@@ -38,11 +37,10 @@ func (r *Running) openLocks() (err error) {
 }
 
 func (r *Running) openForLocks(path string) (*os.File, error) {
-	file, err := os.OpenFile(path, os.O_RDWR, 0)
+	file, err := connections.borrow(r.file, path)
 	if err != nil {
 		return nil, fmt.Errorf("cannot open the locks of the database: %w", err)
 	}
-	connections.closeLater(r.file, file)
 	return file, nil
 }
 
@@ -57,41 +55,4 @@ func lockBytes(file *os.File, command int, kind int16, first, last int64) error 
 		return fmt.Errorf("cannot change a lock of the database: %w", err)
 	}
 	return nil
-}
-
-// connections of this process. Closing a file releases all locks that the process has on it, also those of a running backup. So the file with
-// SQLite's locks is closed only after the last connection to its database.
-var connections = &connectionSet{count: map[string]int{}, files: map[string][]*os.File{}} //nolint:gochecknoglobals // Locks belong to the process.
-
-// A connectionSet has, for the path of each database, the number of connections and the files that wait for their end.
-type connectionSet struct {
-	mutex sync.Mutex
-	count map[string]int
-	files map[string][]*os.File
-}
-
-func (s *connectionSet) add(database string) {
-	s.mutex.Lock()
-	defer s.mutex.Unlock()
-	s.count[database]++
-}
-
-func (s *connectionSet) closeLater(database string, file *os.File) {
-	s.mutex.Lock()
-	defer s.mutex.Unlock()
-	s.files[database] = append(s.files[database], file)
-}
-
-func (s *connectionSet) remove(database string) {
-	s.mutex.Lock()
-	defer s.mutex.Unlock()
-	s.count[database]--
-	if s.count[database] > 0 {
-		return
-	}
-	for _, file := range s.files[database] {
-		_ = file.Close() // Nothing was written to it.
-	}
-	delete(s.count, database)
-	delete(s.files, database)
 }

@@ -34,6 +34,7 @@ func (r *Running) tryWithoutReaders(ctx context.Context, wal bool, transaction f
 			return r.withPendingByte(ctx, func() error { return transaction(`BEGIN EXCLUSIVE`) })
 		})
 	}
+	defer connections.exclude(r.file)()
 	if err := r.restartWAL(ctx); err != nil {
 		return err
 	}

@@ -32,6 +32,9 @@ func OpenRunning(ctx context.Context, folder string) (*Running, error) {
 
 // Close the database.
 func (r *Running) Close() error {
+	connections.giveBack(r.file, r.locks)
+	connections.giveBack(r.file, r.shared)
+	r.locks, r.shared = nil, nil
 	err := r.connection.Close()
 	if r.lent != nil {
 		err = errors.Join(err, r.lent.Close())
@@ -49,8 +52,8 @@ type Write struct {
 	// WithoutReaders waits until the server has no transaction, and lets none begin. Otherwise the write fails a request that reads and then
 	// writes. Such a write must be short, and cannot drop a table or an index.
 	WithoutReaders bool
-	// Insist is the timeout of a second attempt that ignores readers. Nothing shows whether a reader will write, so
-	// it can fail a request. Zero: there is no second attempt.
+	// Insist is the timeout of a last attempt that ignores readers. Nothing shows whether a reader will write, so it can fail a request.
+	// Before that, new requests wait for a fifth of Timeout, so that the running ones can end. Zero: there are no such attempts.
 	Insist time.Duration
 }
 
@@ -78,6 +81,11 @@ func (r *Running) Write(ctx context.Context, how Write, write func(Writer) error
 	policy := retry.Policy{Timeout: how.Timeout, Pause: 5 * time.Millisecond}
 	if err := policy.Do(ctx, attempt); !locked || how.Insist == 0 || ctx.Err() != nil {
 		return err
+	}
+	for deadline := time.Now().Add(how.Timeout / 5); wal && time.Now().Before(deadline) && r.makeGap(deadline); {
+		if _, err := attempt(); !locked {
+			return err
+		}
 	}
 	policy.Timeout, how.WithoutReaders = how.Insist, false
 	return policy.Do(ctx, attempt)
