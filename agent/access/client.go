@@ -10,6 +10,8 @@ import (
 	"net/http"
 	"sync"
 	"sync/atomic"
+
+	"github.com/function-chroma/function-chroma/agent/access/share"
 )
 
 // A clientListener accepts clientConnections. It does TLS itself, because the limits need the plain text.
@@ -40,7 +42,8 @@ func (l clientListener) Accept() (net.Conn, error) {
 func greet(secured *tls.Conn) error {
 	err := secured.Handshake() //nolint:noctx // The connection has a deadline.
 	if plain, found := errors.AsType[tls.RecordHeaderError](err); found && plain.Conn != nil {
-		_, _ = io.WriteString(plain.Conn, "HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n")
+		_, _ = io.WriteString(plain.Conn, "HTTP/1.0 400 Bad Request\r\nContent-Type: application/json\r\n\r\n"+string(errorBody(http.StatusBadRequest,
+			"Client sent an HTTP request to an HTTPS server. Set ssl to true in your client.")))
 	}
 	if err != nil {
 		log.Printf("http: TLS handshake error from %s: %v", secured.RemoteAddr(), err)
@@ -59,7 +62,9 @@ type clientConnection struct {
 	all       *connections
 	// admitted is sent by the first valid token.
 	admitted, closed signal
-	readsHeaders     atomic.Bool
+	// place is nil until then.
+	place        atomic.Pointer[share.Place]
+	readsHeaders atomic.Bool
 	// headerCost of the current request, in bytes of memory.
 	headerCost atomic.Int64
 }
@@ -106,13 +111,13 @@ func (c *clientConnection) CloseWrite() error {
 	return nil
 }
 
-func (c *clientConnection) isAdmitted() bool {
-	select {
-	case <-c.admitted.done:
-		return true
-	default:
-		return false
-	}
+func (c *clientConnection) isAdmitted() bool { return c.admitted.isSent() }
+
+// crowds says whether the connection should end after its answer, to leave room for other clients. Unlike the closing of an idle
+// connection, that cannot meet a request on its way.
+func (c *clientConnection) crowds() bool {
+	place := c.place.Load()
+	return place != nil && place.Crowds()
 }
 
 // A signal can be sent several times.
@@ -124,4 +129,13 @@ type signal struct {
 func newSignal() signal {
 	done := make(chan struct{})
 	return signal{done: done, send: sync.OnceFunc(func() { close(done) })}
+}
+
+func (s signal) isSent() bool {
+	select {
+	case <-s.done:
+		return true
+	default:
+		return false
+	}
 }

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/function-chroma/function-chroma/agent/access/share"
 )
 
 const (
@@ -19,21 +21,20 @@ const (
 )
 
 // The connections of the proxy are limited, because the agent has little memory. Slow clients without a token cannot keep others out: a new
-// connection replaces their oldest one.
+// connection replaces their oldest one. The clients with a token share the other connections.
 type connections struct {
+	authenticated *share.Pool
+
 	mutex           sync.Mutex
 	unauthenticated []opened
-	authenticated   map[*clientConnection]bool
-	// most authenticated connections.
-	most       int
-	lastClosed time.Time
+	lastClosed      time.Time
 	// reserved memory of large headers.
 	reserved    map[*clientConnection]int64
 	reservedSum int64
 }
 
 func newConnections(most int) *connections {
-	return &connections{authenticated: map[*clientConnection]bool{}, reserved: map[*clientConnection]int64{}, most: most}
+	return &connections{authenticated: share.NewPool(most), reserved: map[*clientConnection]int64{}}
 }
 
 // An opened connection.
@@ -54,10 +55,22 @@ func (c *connections) changed(accepted net.Conn, state http.ConnState) {
 			time.Sleep(shortest / 10)
 		}
 	}
+	if place := connection.place.Load(); place != nil {
+		switch state {
+		case http.StateActive:
+			place.Use(place.Client())
+		case http.StateIdle:
+			place.Rest()
+		default:
+		}
+	}
 	if state == http.StateClosed {
 		c.mutex.Lock()
 		defer c.mutex.Unlock()
-		delete(c.authenticated, connection)
+		if place := connection.place.Load(); place != nil {
+			place.Release()
+		}
+		connection.closed.send()
 		c.remove(connection)
 		c.lastClosed = time.Now()
 	}
@@ -67,7 +80,7 @@ func (c *connections) changed(accepted net.Conn, state http.ConnState) {
 func (c *connections) noneFor(duration time.Duration) bool {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	return len(c.authenticated)+len(c.unauthenticated) == 0 && time.Since(c.lastClosed) > duration
+	return c.authenticated.Taken() == 0 && len(c.unauthenticated) == 0 && time.Since(c.lastClosed) > duration
 }
 
 // add an unauthenticated connection. It must wait if the oldest one had too little time.
@@ -90,20 +103,23 @@ func (c *connections) remove(connection *clientConnection) {
 	c.unauthenticated = slices.DeleteFunc(c.unauthenticated, func(o opened) bool { return o.clientConnection == connection })
 }
 
-// admit a connection with a valid token, unless there are too many.
-func (c *connections) admit(connection *clientConnection) bool {
+// admit a connection for a request of a client with a valid token. If all connections are taken, another one may give way.
+func (c *connections) admit(connection *clientConnection, client string) bool {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	if c.authenticated[connection] {
-		return true
+	if place := connection.place.Load(); place != nil {
+		return place.Use(client)
 	}
-	if len(c.authenticated) == c.most {
+	if connection.closed.isSent() { // A stream of HTTP/2 can outlast its connection, and nothing would release the place.
 		return false
 	}
-	c.authenticated[connection] = true
-	connection.admitted.send()
-	c.remove(connection)
-	return true
+	place, taken := c.authenticated.Take(client, connection.abort)
+	if taken {
+		connection.place.Store(place)
+		connection.admitted.send()
+		c.remove(connection)
+	}
+	return taken
 }
 
 // clientOf a connection that a server has accepted.
@@ -130,7 +146,7 @@ func connectionOf(request *http.Request) *clientConnection {
 }
 
 // admitted says whether the connection of a request with a valid token can stay.
-func admitted(request *http.Request) bool {
+func admitted(request *http.Request, client string) bool {
 	connection := connectionOf(request)
-	return connection != nil && connection.all.admit(connection)
+	return connection != nil && connection.all.admit(connection, client)
 }

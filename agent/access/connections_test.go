@@ -52,8 +52,7 @@ func TestManyConnections(t *testing.T) {
 	}{
 		"SlowWithoutToken": {others: 2000, request: add, want: want{403, true, mostUnauthenticated - 1}},
 		"IdleWithoutToken": {others: 2000, request: add + "\r\n", want: want{403, true, mostUnauthenticated - 1}},
-		"WithToken":        {others: mostAuthenticated - 1, request: add + "X-Chroma-Token: " + reader + "\r\n\r\n", want: want{403, true, mostAuthenticated - 1}},
-		"TooManyWithToken": {others: mostAuthenticated, request: add + "X-Chroma-Token: " + reader + "\r\n\r\n", want: want{503, true, mostAuthenticated}},
+		"IdleWithToken":    {others: 1600, request: add + "X-Chroma-Token: " + reader + "\r\n\r\n", want: want{403, true, mostAuthenticated * 9 / 10}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			tokens := secret(t, map[string]string{"reader.report": reader})

@@ -9,6 +9,7 @@ import (
 	"net/url"
 	"time"
 
+	"github.com/function-chroma/function-chroma/agent/access/harm"
 	"github.com/function-chroma/function-chroma/internal/token"
 )
 
@@ -19,7 +20,7 @@ const longestLookup = 10 * time.Second
 // frontend who owns a collection.
 func NewForFrontend(frontend *url.URL, tokens *Tokens, observers ...func(Request)) http.Handler {
 	client := &http.Client{Transport: NewTransport(&net.Dialer{}), Timeout: longestLookup}
-	return newProxy(frontend, tokens, func(expected token.Scope) FindOwners {
+	return newProxy(frontend, harm.Distributed, tokens, func(expected token.Scope) FindOwners {
 		return func(ctx context.Context, id string, found func(id, tenant, database string)) error {
 			if id == "" {
 				return nil // The API cannot list the collections of all tenants.

@@ -18,7 +18,7 @@ import (
 // TestFrontendOwners has a frontend that, like the real one, checks the tenant of a collection only on some routes.
 func TestFrontendOwners(t *testing.T) {
 	const own, foreign, unknown, failing = "a", "b", "c", "d"
-	id := func(letter string) string { return strings.Repeat(letter, 36) }
+	id := func(letter string) string { return "00000000-0000-4000-8000-" + strings.Repeat(letter, 12) }
 	frontend := httptest.NewServer(http.HandlerFunc(func(response http.ResponseWriter, request *http.Request) {
 		switch _, asked, isLookup := strings.Cut(request.URL.Path, "/by-id/"); {
 		case !isLookup:

@@ -2,11 +2,12 @@ package access
 
 import (
 	"context"
-	"encoding/json"
 	"log/slog"
+	"net"
 	"net/http"
 	"time"
 
+	"github.com/function-chroma/function-chroma/agent/access/cors"
 	"github.com/function-chroma/function-chroma/internal/token"
 )
 
@@ -45,24 +46,34 @@ type gate struct {
 	anonymous     http.Handler
 }
 
-type anonymous struct{}
+type clientKey struct{}
 
 // Authenticate requests before a handler gets them, and tell the observers about each. It leaves the permissions of a token to the proxy.
 // Without tokens, it admits everyone.
 func Authenticate(tokens *Tokens, next http.Handler, observers ...func(Request)) http.Handler {
 	return gate{
 		tokens: tokens, observers: observers,
-		authenticated: func(response http.ResponseWriter, request *http.Request, _ token.Client, _ call) {
-			next.ServeHTTP(response, request)
+		authenticated: func(response http.ResponseWriter, request *http.Request, client token.Client, _ call) {
+			next.ServeHTTP(response, request.WithContext(context.WithValue(request.Context(), clientKey{}, nameOf(client, request))))
 		},
-		anonymous: http.HandlerFunc(func(response http.ResponseWriter, request *http.Request) {
-			next.ServeHTTP(response, request.WithContext(context.WithValue(request.Context(), anonymous{}, true)))
-		}),
+		anonymous: next,
 	}
 }
 
-// Anonymous says whether Authenticate has let a request through that lacks a valid token.
-func Anonymous(ctx context.Context) bool { return ctx.Value(anonymous{}) != nil }
+// ClientOf a request that Authenticate has let through. Without a valid token, the request has none.
+func ClientOf(ctx context.Context) (name string, authenticated bool) {
+	name, authenticated = ctx.Value(clientKey{}).(string)
+	return name, authenticated
+}
+
+// nameOf a client, for its share of the connections. Without tokens, each address is a client.
+func nameOf(client token.Client, request *http.Request) string {
+	if client.Name != "" {
+		return client.Name
+	}
+	host, _, _ := net.SplitHostPort(request.RemoteAddr)
+	return host
+}
 
 func (g gate) ServeHTTP(response http.ResponseWriter, request *http.Request) {
 	began, recorder, seen := time.Now(), &recorder{ResponseWriter: response}, Request{}
@@ -96,56 +107,21 @@ func (g gate) serve(response http.ResponseWriter, request *http.Request, isProbe
 	if found { // Otherwise, everybody could fill the log with long names.
 		seen.Collection = called.collection
 	}
-	// Browsers send no token when they ask whether a page may call the server. Chroma answers this itself.
-	preflight := request.Method == http.MethodOptions && request.Header.Get("Access-Control-Request-Method") != "" && request.ContentLength == 0
 	switch {
 	case !canonical(path) && (!found || client.Limited() || client.ReadOnly): // The path decides nothing for other clients.
 		Refuse(response, http.StatusBadRequest, "The path must not have empty segments, dots or encoded slashes.")
-	case preflight && g.tokens != nil, isProbe && !found:
+	case cors.IsPreflight(request) && g.tokens != nil, isProbe && !found: // Chroma answers these itself.
 		g.anonymous.ServeHTTP(response, request)
 	case !found:
 		response.Header().Set("WWW-Authenticate", "Bearer")
-		Refuse(response, http.StatusUnauthorized, "This Chroma needs a valid token: send one header, Authorization: Bearer <token> or X-Chroma-Token: <token>.")
-	case !admitted(request):
+		Refuse(response, http.StatusUnauthorized, g.tokens.whyRefused(request.Header))
+	case !admitted(request, nameOf(client, request)):
 		response.Header().Set("Connection", "close")
-		Refuse(response, http.StatusServiceUnavailable, "The server has too many connections. Close idle ones.")
+		Refuse(response, http.StatusServiceUnavailable, "All connections to this Chroma are busy, and your client has the most. "+
+			"The request changed nothing. Send fewer requests at the same time.")
 	default:
 		g.authenticated(response, request, client, called)
 	}
-}
-
-// retryAfter is about the time of a restart, in seconds.
-const retryAfter = "5"
-
-// Refuse a request with an error that Chroma's client libraries show.
-func Refuse(response http.ResponseWriter, status int, message string) {
-	// The server still reads the rest of a small request. A slow client must not hold the connection.
-	_ = http.NewResponseController(response).SetReadDeadline(time.Now().Add(slowest))
-	response.Header().Set("Content-Type", "application/json")
-	if status == http.StatusServiceUnavailable {
-		response.Header().Set("Retry-After", retryAfter)
-	}
-	response.WriteHeader(status)
-	_, _ = response.Write(errorBody(status, message)) // The client has left.
-}
-
-// errorBody in the form of Chroma's own errors.
-func errorBody(status int, message string) []byte {
-	kind := "InternalError"
-	switch status {
-	case http.StatusBadRequest:
-		kind = "InvalidArgumentError"
-	case http.StatusUnauthorized, http.StatusForbidden:
-		kind = "AuthorizationError"
-	case http.StatusNotFound:
-		kind = "NotFoundError"
-	case http.StatusRequestEntityTooLarge:
-		kind = "BatchSizeExceededError"
-	case http.StatusTooManyRequests:
-		kind = "RateLimitError"
-	}
-	body, _ := json.Marshal(map[string]string{"error": kind, "message": message}) //nolint:errchkjson // Strings always encode.
-	return body
 }
 
 // A recorder keeps the status of a response.

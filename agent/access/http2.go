@@ -7,6 +7,8 @@ import (
 	"net/http"
 	"strings"
 	"time"
+
+	"github.com/function-chroma/function-chroma/agent/access/share"
 )
 
 // The limits of HTTP/2. Chroma accepts 16 KiB of headers and 200 streams.
@@ -39,19 +41,21 @@ func useHTTP2(server *http.Server) {
 
 // limitingStreams of all connections. With HTTP/1, the limit of connections also limits the requests.
 func limitingStreams(next http.Handler, most int) http.Handler {
-	running := make(chan struct{}, most)
+	running := share.NewPool(most)
 	return http.HandlerFunc(func(response http.ResponseWriter, request *http.Request) {
-		if !connectionOf(request).isAdmitted() { // It has only this stream, and must not take the place of a client with a token.
+		connection := connectionOf(request)
+		if !connection.isAdmitted() { // It has only this stream, and must not take the place of a client with a token.
 			next.ServeHTTP(response, request)
 			return
 		}
-		select {
-		case running <- struct{}{}:
-			defer func() { <-running }()
-			next.ServeHTTP(response, request)
-		default:
-			Refuse(response, http.StatusServiceUnavailable, "The server has too many requests. Send fewer at the same time.")
+		place, taken := running.Take(connection.place.Load().Client(), connection.abort)
+		if !taken {
+			Refuse(response, http.StatusServiceUnavailable, "This Chroma has too many requests, and your client has the most. "+
+				"The request changed nothing. Send fewer requests at the same time.")
+			return
 		}
+		defer place.Release()
+		next.ServeHTTP(response, request)
 	})
 }
 

@@ -6,6 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/google/uuid"
+
+	"github.com/function-chroma/function-chroma/agent/access/overlap"
 	"github.com/function-chroma/function-chroma/internal/token"
 )
 
@@ -37,6 +40,10 @@ const (
 	reachDatabases reach = "databases"
 	// reachCollection is the collection with the ID in the path. Chroma does not check that it is in the database of the path.
 	reachCollection reach = "collection"
+	// reachRecords is reachCollection for an operation that reads or writes records.
+	reachRecords reach = "records"
+	// reachUnknown is that of a route that is in no table, and reachRemoved that of version 1 of the API.
+	reachUnknown, reachRemoved reach = "unknown", "removed"
 )
 
 // An operation of Chroma's API.
@@ -54,6 +61,26 @@ type call struct {
 	scope token.Scope
 	// collection is an ID or a name, still escaped.
 	collection string
+}
+
+// collectionID in the form that Chroma returns. Chroma also reads other forms, for example without hyphens.
+func (c call) collectionID() (_ string, valid bool) {
+	text, _ := url.PathUnescape(c.collection)
+	id, err := uuid.Parse(text)
+	return id.String(), err == nil
+}
+
+// UseOf a collection's records by a request.
+func UseOf(request *http.Request) overlap.Use {
+	called := callOf(request.Method, request.URL.EscapedPath())
+	switch id, valid := called.collectionID(); {
+	case called.reach != reachRecords || !valid:
+		return overlap.Use{}
+	case called.effect == Reads:
+		return overlap.Use{Kind: overlap.Read, Collection: id}
+	default:
+		return overlap.Use{Kind: overlap.Write, Collection: id}
+	}
 }
 
 // EffectOf a request.
@@ -78,7 +105,11 @@ func callOf(method, path string) call {
 			return route.call(segments)
 		}
 	}
-	return call{operation: operation{name: "unknown", effect: Anything, reach: reachServer}}
+	unknown := operation{name: "unknown", effect: Anything, reach: reachUnknown}
+	if strings.HasPrefix(path+"/", "/api/v1/") {
+		unknown.reach = reachRemoved
+	}
+	return call{operation: unknown}
 }
 
 func (r *route) matches(path []string) bool {

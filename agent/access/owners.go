@@ -26,12 +26,9 @@ type owners struct {
 
 func newOwners() *owners { return &owners{reading: make(chan struct{}, 1)} }
 
-// idLength of a UUID with hyphens.
-const idLength = 36
-
-// of a collection. Chroma reads several forms of an ID, but only the form that it returns has an owner here.
+// of a collection, by the form of its ID that Chroma returns.
 func (o *owners) of(ctx context.Context, id string, find FindOwners) (owner token.Scope, exists bool, err error) {
-	if owner, exists = o.remembered(id); exists || len(id) != idLength {
+	if owner, exists = o.remembered(id); exists {
 		return owner, exists, nil
 	}
 	select {

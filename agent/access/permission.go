@@ -11,6 +11,8 @@ type permission int
 
 const (
 	forbidden permission = iota
+	// gone is a route of the API that Chroma has removed.
+	gone
 	allowed
 	// allowedIfOwned needs the owner of the collection.
 	allowedIfOwned
@@ -20,16 +22,22 @@ const (
 	allowedForOwnDatabase
 )
 
-// permit decides a call of a client. The message is for a forbidden call, and depends on no data of the server.
+// permit decides a call of a client. The message is for a refused call, and depends on no data of the server.
 func permit(client token.Client, called call) (_ permission, message string) {
+	restricted := client.Limited() || client.ReadOnly
 	switch {
+	case restricted && called.reach == reachRemoved:
+		return gone, "The v1 API is deprecated. Please use /v2 apis, or upgrade your client to Chroma 1.0 or later."
+	case restricted && called.reach == reachUnknown:
+		return forbidden, "The agent does not know this method and path. Check the URL and the version of your client. " +
+			"If the server has this route, use a token that can write to the whole server."
 	case !opens(client.Scope, called):
 		return forbidden, outOfScope(client, called)
 	case client.ReadOnly && called.name == "create_collection":
 		return allowedIfExisting, ""
 	case client.ReadOnly && called.effect != Reads:
 		return forbidden, readOnly(client)
-	case client.Limited() && called.reach == reachCollection:
+	case client.Limited() && (called.reach == reachCollection || called.reach == reachRecords):
 		return allowedIfOwned, ""
 	case client.Database != "" && called.reach == reachDatabases:
 		return allowedForOwnDatabase, ""
@@ -46,9 +54,9 @@ func opens(scope token.Scope, called call) bool {
 		return !scope.Limited() || scope.Tenant == called.scope.Tenant
 	case reachTenant:
 		return scope.Contains(token.Scope{Tenant: called.scope.Tenant})
-	case reachDatabase, reachCollection:
+	case reachDatabase, reachCollection, reachRecords:
 		return scope.Contains(called.scope)
-	case reachServer:
+	case reachServer, reachUnknown, reachRemoved:
 	}
 	return !scope.Limited()
 }

@@ -15,31 +15,69 @@ import (
 	"regexp"
 	"strconv"
 
+	"github.com/function-chroma/function-chroma/agent/access/cors"
+	"github.com/function-chroma/function-chroma/agent/access/harm"
+	"github.com/function-chroma/function-chroma/agent/access/overlap"
 	"github.com/function-chroma/function-chroma/agent/provision"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/token"
 )
 
-// HeaderUnchanged in a response with the status 502 says that the request has changed nothing. A gateway can send it again.
-const HeaderUnchanged = "X-Chroma-Unchanged"
+// The headers that tell a gateway more about a response with the status 502.
+const (
+	// HeaderUnchanged says that the request has changed nothing. A gateway can send it again.
+	HeaderUnchanged = "X-Chroma-Unchanged"
+	// HeaderEnded stands for ErrEnded. A gateway must not send the request again.
+	HeaderEnded = "X-Chroma-Ended"
+)
 
-// New returns a proxy for a server. It tells the observers about each request.
+// mostAttempts of a read that overlaps with writes. The proxy sees all writes, so the second one normally succeeds.
+const mostAttempts = 3
+
+// New returns a proxy for a single node. It tells the observers about each request.
 func New(server *url.URL, tokens *Tokens, find FindOwners, observers ...func(Request)) http.Handler {
-	return newProxy(server, tokens, func(token.Scope) FindOwners { return find }, observers)
+	return newProxy(server, harm.SingleNode, tokens, func(token.Scope) FindOwners { return find }, observers)
 }
 
-func newProxy(server *url.URL, tokens *Tokens, find func(token.Scope) FindOwners, observers []func(Request)) http.Handler {
-	failed := func(response http.ResponseWriter, err error) {
-		if errors.Is(err, errNotConnected) {
-			response.Header().Set(HeaderUnchanged, "true")
-		}
-		Refuse(response, http.StatusBadGateway, "The Chroma server does not answer. It may be starting.")
+func newProxy(
+	server *url.URL, kind harm.Server, tokens *Tokens, find func(token.Scope) FindOwners, observers []func(Request),
+) http.Handler {
+	transport := NoticingEnds(NewTransport(&net.Dialer{}))
+	if kind == harm.SingleNode {
+		transport = overlap.NewTransport(transport, UseOf, mostAttempts)
 	}
 	p := proxy{
-		forward: NewForwarder(server, NewTransport(&net.Dialer{}), failed, authorization, v1alpha1.TokenHeader),
+		forward: NewForwarder(server, kind, transport, refuseUnanswered, authorization, v1alpha1.TokenHeader),
 		owners:  newOwners(), find: find, tokens: tokens, provisioner: provision.New(server, NewTransport(&net.Dialer{})),
 	}
-	return gate{tokens: tokens, observers: observers, authenticated: p.serve, anonymous: p.forward}
+	return ForBrowsers(server, gate{tokens: tokens, observers: observers, authenticated: p.serve, anonymous: p.forward})
+}
+
+// ForBrowsers lets the pages that a server allows read the answers of a handler.
+func ForBrowsers(server *url.URL, handler http.Handler) http.Handler {
+	return cors.New(HeartbeatOf(server), NewTransport(&net.Dialer{})).Complete(handler)
+}
+
+// HeartbeatOf returns the URL of a server's heartbeat.
+func HeartbeatOf(server *url.URL) string {
+	return server.ResolveReference(&url.URL{Path: Heartbeat}).String()
+}
+
+// MessageEnded is the answer to ErrEnded.
+const MessageEnded = "The Chroma server crashed or was killed while it worked on this request. The request may be the cause, " +
+	"for example if it reads more records than fit into the server's memory. Run kubectl chroma status before you send it again."
+
+func refuseUnanswered(response http.ResponseWriter, err error) {
+	message := "The connection to the Chroma server ended before its answer. If this was a write, check whether it took effect."
+	switch {
+	case errors.Is(err, ErrEnded):
+		response.Header().Set(HeaderEnded, "true")
+		message = MessageEnded
+	case errors.Is(err, errNotConnected):
+		response.Header().Set(HeaderUnchanged, "true")
+		message = "The Chroma server does not answer. It may be starting. The request changed nothing. Try again later."
+	}
+	Refuse(response, http.StatusBadGateway, message)
 }
 
 type proxy struct {
@@ -54,14 +92,12 @@ type proxy struct {
 // serve a client with a valid token.
 func (p proxy) serve(response http.ResponseWriter, request *http.Request, client token.Client, called call) {
 	permission, message := permit(client, called)
-	if permission == forbidden {
-		Refuse(response, http.StatusForbidden, message)
-		return
-	}
-	if !p.provisionFor(response, request, client, called) {
-		return
-	}
 	switch {
+	case permission == forbidden:
+		Refuse(response, http.StatusForbidden, message)
+	case permission == gone:
+		Refuse(response, http.StatusGone, message)
+	case !p.provisionFor(response, request, client, called):
 	case permission == allowedIfOwned:
 		p.serveIfOwned(response, request, client, called)
 	case permission == allowedForOwnDatabase:
@@ -80,7 +116,11 @@ func (p proxy) serve(response http.ResponseWriter, request *http.Request, client
 
 // serveIfOwned gives the same answer for a collection of others as for one that does not exist.
 func (p proxy) serveIfOwned(response http.ResponseWriter, request *http.Request, client token.Client, called call) {
-	id := called.collection
+	id, valid := called.collectionID()
+	if !valid {
+		Refuse(response, http.StatusBadRequest, "Collection ID is not a valid UUIDv4. This path needs the ID of the collection, not its name.")
+		return
+	}
 	switch owner, exists, err := p.owners.of(request.Context(), id, p.find(called.scope)); {
 	case err != nil:
 		Refuse(response, http.StatusServiceUnavailable, "The agent cannot read which database has this collection. Try again, or run kubectl chroma status.")
@@ -104,6 +144,11 @@ func (p proxy) serveExisting(response http.ResponseWriter, request *http.Request
 		GetOrCreate bool   `json:"get_or_create"` //nolint:tagliatelle // It is Chroma's name.
 	}
 	body, err := io.ReadAll(http.MaxBytesReader(response, request.Body, largestCreation))
+	if _, isLarge := errors.AsType[*http.MaxBytesError](err); isLarge {
+		Refuse(response, http.StatusForbidden, fmt.Sprintf("%s With this token, get_or_create_collection can send at most %d KiB. Use get_collection.",
+			readOnly(client), largestCreation>>10))
+		return
+	}
 	if err != nil || json.Unmarshal(body, &creation) != nil || !creation.GetOrCreate || !collectionName.MatchString(creation.Name) {
 		Refuse(response, http.StatusForbidden, readOnly(client))
 		return

@@ -25,20 +25,20 @@ get_collection_by_id       reads   collection  GET    /api/v2/tenants/{tenant}/d
 get_collection             reads   database    GET    /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}
 update_collection          writes  collection  PUT    /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}
 delete_collection          deletes database    DELETE /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}
-collection_add             writes  collection  POST   /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/add
+collection_add             writes  records     POST   /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/add
 detach_function            writes  server      POST   /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/attached_functions/{name}/detach
-collection_count           reads   collection  GET    /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/count
-collection_delete          writes  collection  POST   /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/delete
+collection_count           reads   records     GET    /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/count
+collection_delete          writes  records     POST   /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/delete
 fork_collection            writes  collection  POST   /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/fork
 fork_count                 reads   collection  GET    /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/fork_count
 attach_function            writes  server      POST   /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/functions/attach
 get_attached_function      reads   server      GET    /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/functions/{function_name}
-collection_get             reads   collection  POST   /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/get
+collection_get             reads   records     POST   /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/get
 indexing_status            reads   collection  GET    /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/indexing_status
-collection_query           reads   collection  POST   /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/query
-collection_search          reads   collection  POST   /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/search
-collection_update          writes  collection  POST   /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/update
-collection_upsert          writes  collection  POST   /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/upsert
+collection_query           reads   records     POST   /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/query
+collection_search          reads   records     POST   /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/search
+collection_update          writes  records     POST   /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/update
+collection_upsert          writes  records     POST   /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/upsert
 count_collections          reads   database    GET    /api/v2/tenants/{tenant}/databases/{database}/collections_count
 version                    reads   nothing     GET    /api/v2/version
 `
@@ -49,9 +49,16 @@ const addedRoutes = `
 get_databases_by_ids          reads  databases  POST /api/v2/tenants/{tenant}/databases/batch/get
 get_database_by_id            reads  databases  GET  /api/v2/tenants/{tenant}/databases/by-id/{database_id}
 add_attached_function_input   writes server     POST /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/attached_functions/{name}/add_input
-collection_conditional_commit writes collection POST /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/conditional/commit
-collection_conditional_get    reads  collection POST /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/conditional/get
+collection_conditional_commit writes records    POST /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/conditional/commit
+collection_conditional_get    reads  records    POST /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/conditional/get
 count_databases               reads  databases  GET  /api/v2/tenants/{tenant}/databases_count
+`
+
+// formerRoutes are those of the functions in Chroma 1.2.0 to 1.3.5.
+const formerRoutes = `
+create_task      writes server  POST /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/tasks/create
+remove_task      writes server  POST /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/tasks/delete
+detach_function  writes server  POST /api/v2/tenants/{tenant}/databases/{database}/attached_functions/{attached_function_id}/detach
 `
 
 // moreRoutes are in no OpenAPI document.
@@ -81,4 +88,4 @@ func parseRoutes(table string) []route {
 	return out
 }
 
-var routesOfChroma = parseRoutes(routes + addedRoutes + moreRoutes) //nolint:gochecknoglobals // It never changes.
+var routesOfChroma = parseRoutes(routes + addedRoutes + formerRoutes + moreRoutes) //nolint:gochecknoglobals // It never changes.

@@ -30,16 +30,18 @@ type Server struct {
 
 // Serve clients until the context ends, and then finish open requests, as Chroma does.
 func (s Server) Serve(ctx context.Context, listener net.Listener, handler http.Handler) error {
-	all := newConnections(cmp.Or(s.MostConnections, mostAuthenticated))
+	most := cmp.Or(s.MostConnections, mostAuthenticated)
+	all := newConnections(most)
 	serve := http.HandlerFunc(func(response http.ResponseWriter, request *http.Request) {
 		handler.ServeHTTP(closing{ResponseWriter: response, closes: func() bool {
+			connection := connectionOf(request)
 			// Without a token, HTTP/2 serves one request.
-			return ctx.Err() != nil || request.ProtoMajor == 2 && !connectionOf(request).isAdmitted()
+			return ctx.Err() != nil || connection.crowds() || request.ProtoMajor == 2 && !connection.isAdmitted()
 		}}, request)
 	})
 	toHTTP2 := handover{Listener: listener, next: make(chan net.Conn), closed: newSignal()}
 	defer toHTTP2.Close()
-	http1, http2 := newServer(toHTTP2.before(serve), all), newServer(limitingStreams(serve, all.most), all)
+	http1, http2 := newServer(toHTTP2.before(serve), all), newServer(limitingStreams(serve, most), all)
 	http1.Protocols.SetHTTP1(true)
 	useHTTP2(http2)
 	finished := make(chan error, 2)

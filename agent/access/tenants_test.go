@@ -58,8 +58,9 @@ func newShared(t *testing.T, version string) *shared {
 	}
 	forward := httputil.NewSingleHostReverseProxy(target)
 	forward.ErrorLog = log.New(io.Discard, "", 0) // Chroma panics at a CRN.
+	forward.ModifyResponse = func(response *http.Response) error { response.Header.Set(fromServer, "true"); return nil }
 	between := httptest.NewServer(http.HandlerFunc(func(response http.ResponseWriter, request *http.Request) {
-		response.Header().Set(fromServer, "true")
+		response.Header().Set(fromServer, "true") // For a failure. After 100 Continue, the proxy clears the headers.
 		forward.ServeHTTP(response, request)
 	}))
 	t.Cleanup(between.Close)
@@ -202,6 +203,8 @@ func everyRouteWithEveryToken(s *shared) {
 				return 0
 			case len(may.places) == 0:
 				return http.StatusUnauthorized
+			case r.segments[min(2, len(r.segments)-1)] == "v1" && !(may.whole && may.writes):
+				return http.StatusGone
 			case !inScope, !may.writes && !reads:
 				return http.StatusForbidden
 			case is(byID) && !slices.Contains(may.places, owner):
@@ -270,13 +273,15 @@ func ownerIsKnownAtOnce(s *shared) {
 	s.send(s.proxy, "database", "DELETE", own.path()+"/collections/renamed", "")
 	got["Deleted"] = count("database", id)
 	got["AnotherFormOfTheID"] = count("database", strings.ToUpper(strings.ReplaceAll(s.ids[foreign], "-", "")))
+	got["AnotherFormOfTheOwnID"] = count("database", strings.ToUpper(strings.ReplaceAll(s.ids[own], "-", "")))
+	got["NameInsteadOfID"] = count("database", "items")
 	old := s.ids[own]
 	s.send(s.proxy, "tenant", "DELETE", own.path(), "")
 	s.fill()
 	got["OfAnEarlierDatabaseWithTheName"], got["OfTheNewDatabase"] = count("database", old), count("database", s.ids[own])
 	want := map[string]int{
 		"Existing": 200, "Created": 200, "CreatedByOthers": 404, "Renamed": 200, "Deleted": 404, "AnotherFormOfTheID": 404,
-		"OfAnEarlierDatabaseWithTheName": 404, "OfTheNewDatabase": 200,
+		"OfAnEarlierDatabaseWithTheName": 404, "OfTheNewDatabase": 200, "AnotherFormOfTheOwnID": 200, "NameInsteadOfID": 400,
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		s.Errorf("-want, +got:\n%s", diff)
@@ -309,6 +314,17 @@ func TestAnswersOfTheProxy(t *testing.T) {
 		"GetOrCreateMissing": {
 			"reader", "POST", collections, `{"name":"new","get_or_create":true}`, 403,
 			refusal("Collection [new] does not exist. The token of reader.all is read-only: it cannot change anything."),
+		},
+		"OldClient": {"database", "GET", "/api/v1/heartbeat", "", 410, string(errorBody(http.StatusGone,
+			"The v1 API is deprecated. Please use /v2 apis, or upgrade your client to Chroma 1.0 or later."))},
+		"MistypedPath": {"reader", "GET", "/api/v2/hartbeat", "", 403, refusal("The agent does not know this method and path. " +
+			"Check the URL and the version of your client. If the server has this route, use a token that can write to the whole server.")},
+		"FormerRoute": {"tenant", "POST", collections + "/" + s.ids[own] + "/tasks/create", "{}", 403,
+			refusal(`The token of tenant opens only tenant "acme corp". This operation needs a token for the whole server.`)},
+		"LargeGetOrCreate": {
+			"reader", "POST", collections, `{"name":"items","get_or_create":true` + strings.Repeat(" ", largestCreation) + "}", 403,
+			refusal("The token of reader.all is read-only: it cannot change anything. " +
+				"With this token, get_or_create_collection can send at most 128 KiB. Use get_collection."),
 		},
 		"CreateExisting": {"reader", "POST", collections, `{"name":"items"}`, 403, readOnly},
 		"PathInName":     {"reader", "POST", collections, `{"name":"../../blog/collections/items","get_or_create":true}`, 403, readOnly},

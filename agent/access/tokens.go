@@ -58,6 +58,22 @@ func (t *Tokens) current() tokenSet {
 	return tokens
 }
 
+// whyRefused explains to a client why its request has no valid token. It tells no more about a token than the status does.
+func (t *Tokens) whyRefused(header http.Header) string {
+	const needsToken = "This Chroma needs a valid token"
+	values := credentialsIn(header)
+	if _, err := t.files.get(); err != nil {
+		return needsToken + ", but cannot read the Secret with its tokens. Run kubectl chroma status."
+	}
+	switch {
+	case strings.Join(values, "") == "":
+		return needsToken + ": send one header, Authorization: Bearer <token> or X-Chroma-Token: <token>."
+	case len(values) > 1:
+		return needsToken + ", and only one. The request has several headers Authorization or X-Chroma-Token: send only the right one."
+	}
+	return needsToken + ", and the token of the request is unknown or revoked. A new token can take some minutes to work."
+}
+
 type hash = [sha256.Size]byte
 
 // A tokenSet has the clients by the hash of their token, so that the time of a lookup says nothing about a token.
@@ -130,7 +146,7 @@ const mostCredentials = 2
 // tokenIn a request. A second header can repeat the token, or have credentials for something else, like an ingress. A request with two
 // different tokens of this server, or with a delayed or revoked one, has none.
 func (t tokenSet) tokenIn(header http.Header) (hash, bool) {
-	values := slices.Concat(header.Values(authorization), header.Values(v1alpha1.TokenHeader))
+	values := credentialsIn(header)
 	if len(values) > mostCredentials {
 		return hash{}, false
 	}
@@ -148,6 +164,10 @@ func (t tokenSet) tokenIn(header http.Header) (hash, bool) {
 	}
 	_, isRevoked := t.revoked.Load(found[0])
 	return found[0], !isRevoked && time.Now().After(t.delayed[found[0]])
+}
+
+func credentialsIn(header http.Header) []string {
+	return slices.Concat(header.Values(authorization), header.Values(v1alpha1.TokenHeader))
 }
 
 func (t tokenSet) has(sent hash) bool {

@@ -27,7 +27,9 @@ var errNotConnected = errors.New("cannot connect to the server")
 const statusLeft = 499
 
 // NewForwarder to a server. It removes some headers, refuses harmful bodies, and answers a failed request with a function.
-func NewForwarder(server *url.URL, transport http.RoundTripper, failed func(http.ResponseWriter, error), without ...string) *httputil.ReverseProxy {
+func NewForwarder(
+	server *url.URL, kind harm.Server, transport http.RoundTripper, failed func(http.ResponseWriter, error), without ...string,
+) *httputil.ReverseProxy {
 	// With a key for idempotency, http.Transport would send a write again after a lost connection. Chroma does not read the key.
 	without = slices.Concat(without, []string{"Upgrade", "Connection", "Idempotency-Key", "X-Idempotency-Key"})
 	return &httputil.ReverseProxy{
@@ -40,7 +42,7 @@ func NewForwarder(server *url.URL, transport http.RoundTripper, failed func(http
 			// A restore announces itself on new connections, so that it reaches each frontend behind a gateway.
 			request.Out.Close = request.In.Close && request.In.Header.Get(token.HeaderRestore) != ""
 			if request.Out.Body != nil {
-				guarded := harm.Guard(request.Out.Method, request.Out.URL.EscapedPath(), request.Out.Body)
+				guarded := kind.Guard(request.Out.Method, request.Out.URL.EscapedPath(), request.Out.Body)
 				request.Out.Body = &clientBody{Reader: guarded, Closer: request.Out.Body}
 			}
 		},
@@ -52,7 +54,8 @@ func NewForwarder(server *url.URL, transport http.RoundTripper, failed func(http
 				return
 			}
 			if request.Context().Err() != nil || errors.Is(err, ErrLeft) {
-				response.WriteHeader(statusLeft)
+				// A client that has only stalled still reads this.
+				Refuse(response, statusLeft, "The client stopped sending before the answer was ready. Check its network, and send the request again.")
 				return
 			}
 			failed(response, err)

@@ -1,15 +1,14 @@
 package gateway
 
 import (
-	"bytes"
 	"encoding/json"
-	"io"
 	"net/http"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/access"
+	"github.com/function-chroma/function-chroma/agent/access/buffer"
 )
 
 // untilComponentAttempt is the time between two attempts while a component behind the frontend restarts.
@@ -19,24 +18,17 @@ const untilComponentAttempt = 250 * time.Millisecond
 // for it never get an answer, and Chroma's Python client has no timeout.
 const longestAnswer = 90 * time.Second
 
-// largestError of Chroma that the gateway reads.
-const largestError = 8 << 10
-
 // lacksComponent says whether the frontend could not reach a component, and the request can be sent again. It leaves
 // the body of the response readable.
 func lacksComponent(e *exchange, response *http.Response) bool {
 	if response.StatusCode != http.StatusInternalServerError && response.StatusCode != http.StatusServiceUnavailable {
 		return false
 	}
-	text, _ := io.ReadAll(io.LimitReader(response.Body, largestError)) // The client gets the same error.
-	response.Body = struct {
-		io.Reader
-		io.Closer
-	}{io.MultiReader(bytes.NewReader(text), response.Body), response.Body}
 	var answer struct {
 		Message string `json:"message"`
 	}
-	if e.body.rest != nil || access.Anonymous(e.request.Context()) || json.Unmarshal(text, &answer) != nil {
+	_, authenticated := access.ClientOf(e.request.Context())
+	if !e.body.Whole() || !authenticated || json.Unmarshal(buffer.PeekError(response), &answer) != nil {
 		return false
 	}
 	if e.repeatable() {
@@ -61,17 +53,17 @@ func isUnconnected(message string) bool {
 // await holds a request until its next attempt.
 func (h *holder) await(e *exchange, pause time.Duration) error {
 	if time.Since(e.arrived)+pause > h.timeout {
-		return errTimeout
+		return errComponent
 	}
-	if !h.requests.take(1) {
-		return errFull
+	ctx, release, err := h.takePlace(e)
+	if err != nil {
+		return err
 	}
-	defer h.requests.give(1)
-	e.held += pause
+	defer release()
 	select {
 	case <-time.After(pause):
 		return nil
-	case <-e.request.Context().Done():
-		return access.ErrLeft
+	case <-ctx.Done():
+		return whyReleased(ctx)
 	}
 }

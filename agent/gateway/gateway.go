@@ -4,15 +4,17 @@ package gateway
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"log/slog"
 	"net/http"
 	"net/url"
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/access"
-	"github.com/function-chroma/function-chroma/internal/intake"
+	"github.com/function-chroma/function-chroma/agent/access/buffer"
+	"github.com/function-chroma/function-chroma/agent/access/cors"
+	"github.com/function-chroma/function-chroma/agent/access/harm"
+	"github.com/function-chroma/function-chroma/agent/access/overlap"
+	"github.com/function-chroma/function-chroma/agent/access/share"
 )
 
 // The limits of one gateway. With them, it needs less than 256 MiB.
@@ -21,6 +23,8 @@ const (
 	MostHeld = 1000
 	// MostBytes of the bodies that are in memory. A body that does not fit is passed on, but cannot be held.
 	MostBytes = 96 << 20
+	// reservedBytes of these are for small bodies.
+	reservedBytes = 8 << 20
 	// largestBody in memory leaves room for others. Chroma accepts 40 MiB by default.
 	largestBody = MostBytes / 2
 	// MostConnections of clients with a token.
@@ -28,6 +32,9 @@ const (
 	// mostToServer are the requests that the server works on. Its agent accepts 1,000 connections from all gateways.
 	mostToServer = 100
 )
+
+// mostAttempts of a read that overlaps with writes. A gateway cannot stop the writes that pass through the other gateways.
+const mostAttempts = 20
 
 // Options of a gateway.
 type Options struct {
@@ -42,6 +49,8 @@ type Options struct {
 	Distributed bool
 	// Backlog is how many bytes of large records may wait for the compactor in one collection. Zero: no limit.
 	Backlog int
+	// Origins that the server allows in browsers. They count until the server has said otherwise.
+	Origins []string
 }
 
 // A Gateway serves clients.
@@ -68,9 +77,18 @@ func New(ctx context.Context, options Options) *Gateway {
 	}
 	server := newPresence(heartbeatOf(options.Server, probes), requests.CloseIdleConnections, options.Log)
 	go server.watch(ctx)
+	transport, kind := access.NoticingEnds(requests), harm.SingleNode
+	switch {
+	case options.Distributed:
+		kind = harm.Distributed
+	case options.Tokens == nil: // Otherwise the server's agent repeats the reads.
+		transport = overlap.NewTransport(transport, access.UseOf, mostAttempts)
+	}
 	h := &holder{
-		transport: requests, server: server, timeout: options.HoldTimeout, distributed: options.Distributed,
-		requests: budget{most: MostHeld}, bytes: budget{most: MostBytes}, sending: make(chan struct{}, mostToServer),
+		transport: transport, server: server, timeout: options.HoldTimeout, distributed: options.Distributed,
+		origins:  cors.New(access.HeartbeatOf(options.Server), unlessAway{server, requests}, options.Origins...),
+		requests: share.NewPool(MostHeld), sending: make(chan struct{}, mostToServer),
+		bytes: buffer.Budget{Most: MostBytes, Largest: largestBody, Reserved: reservedBytes},
 	}
 	h.collections.Backlog = options.Backlog
 	h.metrics = newMetrics(h)
@@ -81,40 +99,9 @@ func New(ctx context.Context, options Options) *Gateway {
 			log(seen)
 		}
 	}
-	forward := endingStalls(access.NewForwarder(options.Server, h, h.refuse, "Expect"), longestStall)
-	return &Gateway{Handler: access.Authenticate(options.Tokens, forward, logRefused), server: server, metrics: h.metrics}
-}
-
-// refuse a request that got no answer from the server.
-func (h *holder) refuse(response http.ResponseWriter, err error) {
-	const notSent = " The request changed nothing. Try again later."
-	large, isLarge := errors.AsType[intake.Error](err)
-	batch, isLargeBatch := errors.AsType[intake.BatchError](err)
-	switch {
-	case isLargeBatch:
-		access.Refuse(response, http.StatusRequestEntityTooLarge, batch.Error())
-	case isLarge:
-		access.Refuse(response, http.StatusBadRequest, large.Error())
-	case errors.Is(err, intake.ErrBacklog):
-		access.Refuse(response, http.StatusTooManyRequests, fmt.Sprintf("More than %d MiB of this collection would wait "+
-			"for the compactor, which could run out of memory.%s If this lasts, run kubectl chroma status, "+
-			"or raise the memory limits in spec.distributed.", h.collections.Backlog>>20, notSent))
-	case errors.Is(err, errLargeBody):
-		access.Refuse(response, http.StatusRequestEntityTooLarge, fmt.Sprintf("The body has more than %d MiB. Nothing was written. Send fewer records at a time.", largestBody>>20))
-	case errors.Is(err, errTimeout):
-		access.Refuse(response, http.StatusServiceUnavailable, fmt.Sprintf("The Chroma server did not answer within %s.", h.timeout)+notSent)
-	case errors.Is(err, errFull):
-		access.Refuse(response, http.StatusServiceUnavailable,
-			fmt.Sprintf("The Chroma server is away or busy, and the gateway holds at most %d requests and %d MiB, and no body above %d MiB.",
-				MostHeld, MostBytes>>20, largestBody>>20)+notSent)
-	case errors.Is(err, errAnonymous):
-		access.Refuse(response, http.StatusServiceUnavailable, "The Chroma server is away or busy. The gateway holds only requests with a token.")
-	case errors.Is(err, errLostWrite):
-		h.metrics.lostWrites.Inc()
-		access.Refuse(response, http.StatusBadGateway, "The Chroma server may have got this write, but did not answer. Check whether it took effect before you send it again.")
-	default:
-		access.Refuse(response, http.StatusBadGateway, "The Chroma server got this request, but did not answer. Its log may say why.")
-	}
+	forward := endingStalls(access.NewForwarder(options.Server, kind, h, h.refuse, "Expect"), longestStall)
+	handler := h.origins.Complete(access.Authenticate(options.Tokens, forward, logRefused))
+	return &Gateway{Handler: handler, server: server, metrics: h.metrics}
 }
 
 // Ready succeeds once the gateway has reached the server. So a gateway that cannot reach it replaces no working Pod,

@@ -20,6 +20,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/agent/access"
+	"github.com/function-chroma/function-chroma/agent/access/buffer"
 	"github.com/function-chroma/function-chroma/test/support/mounted"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -111,12 +112,12 @@ func TestLostConnections(t *testing.T) {
 		// Got is what the server read of each request.
 		Got []string
 	}
-	ok, lost := answer{Status: 200}, answer{Status: 502, Message: lostWrite}
+	ok, lost, crashed := answer{Status: 200}, answer{Status: 502, Message: lostWrite}, answer{Status: 502, Message: access.MessageEnded}
 	for name, test := range map[string]struct {
 		method, path, body string
 		// steps of the server, one for each request. Before it reads the body, it "closes", is "silent", or "refuses" as the agent does. After
 		// that, it "drops" the connection, "fails" as the agent does, or answers with a status and an ID.
-		// It can also be "unchanged", which the agent says, "ends" for some probes, or "vanishes" for them without closing the connection.
+		// It can also be "unchanged" or "crashes", which the agent says, "ends" for some probes, or "vanishes" for them without closing the connection.
 		steps string
 		want  want
 	}{
@@ -128,12 +129,15 @@ func TestLostConnections(t *testing.T) {
 		"ErrorOfServer":           {"POST", "/add", "{}", "503", want{answer{Status: 503}, []string{"POST{}"}}},
 		"UnknownRoute":            {"POST", "/new", "{}", "closes", want{lost, []string{"POST"}}},
 		"WriteWithoutBody":        {"POST", "/add", "", "closes", want{lost, []string{"POST"}}},
-		"Query":                   {"POST", "/query", "{}", "drops fails 200", want{ok, []string{"POST{}", "POST{}", "POST{}"}}},
-		"QueryThatCrashes":        {"POST", "/query", "{}", "drops drops drops", want{answer{Status: 502, Message: lostRead}, []string{"POST{}", "POST{}", "POST{}"}}},
+		"Query":                   {"POST", "/query", "{}", "closes fails 200", want{ok, []string{"POST", "POST{}", "POST{}"}}},
+		"QueryNeverAnswered":      {"POST", "/query", "{}", "closes closes closes", want{answer{Status: 502, Message: lostRead}, []string{"POST", "POST", "POST"}}},
+		"QueryThatCrashes":        {"POST", "/query", "{}", "drops", want{crashed, []string{"POST{}"}}},
+		"CrashBehindAgent":        {"POST", "/get", "{}", "crashes", want{crashed, []string{"POST{}"}}},
+		"CatalogDuringCrash":      {"GET", "", "", "drops 200", want{ok, []string{"GET", "GET"}}},
 		"ForkAfterContinue":       {"POST", "/fork", "{}", "drops", want{lost, []string{"POST{}"}}},
 		"CommitBeforeContinue":    {"POST", "/conditional/commit", "{}", "closes 200", want{ok, []string{"POST", "POST{}"}}},
 		"CommitAfterContinue":     {"POST", "/conditional/commit", "{}", "fails", want{lost, []string{"POST{}"}}},
-		"ConditionalGet":          {"POST", "/conditional/get", "{}", "drops 200", want{ok, []string{"POST{}", "POST{}"}}},
+		"ConditionalGet":          {"POST", "/conditional/get", "{}", "closes 200", want{ok, []string{"POST", "POST{}"}}},
 		"BatchOfDatabases":        {"POST", "/api/v2/tenants/t/databases/batch/get", "{}", "drops 200", want{ok, []string{"POST{}", "POST{}"}}},
 		"Deletion":                {"DELETE", "", "", "200a 200", want{ok, []string{"GET", "DELETE"}}},
 		"DeletionWithoutEffect":   {"DELETE", "", "", "200a ends 200a 200", want{ok, []string{"GET", "DELETE", "GET", "DELETE"}}},
@@ -209,6 +213,8 @@ func play(connection net.Conn, steps <-chan string, got chan<- string, failingPr
 		io.Copy(io.Discard, connection)
 	case "unchanged":
 		respond("502 \r\n"+access.HeaderUnchanged+": true", "")
+	case "crashes":
+		respond("502 \r\n"+access.HeaderEnded+": true", "")
 	case "refuses", "fails":
 		respond("502", "")
 	default:
@@ -219,7 +225,7 @@ func play(connection net.Conn, steps <-chan string, got chan<- string, failingPr
 func TestWithoutServer(t *testing.T) {
 	s := start(t, server.FreeAddress(t), 300*time.Millisecond)
 	unavailable := func(message string) answer { return answer{Status: 503, RetryAfter: "5", Message: message} }
-	timeout := unavailable("The Chroma server did not answer within 300ms. The request changed nothing. Try again later.")
+	timeout := unavailable("The Chroma server did not answer within 300ms. The request changed nothing. Try again later. If this lasts, run kubectl chroma status.")
 	for name, test := range map[string]struct {
 		token, method, path string
 		want                answer
@@ -230,7 +236,7 @@ func TestWithoutServer(t *testing.T) {
 		"Probe":     {"", "GET", access.Heartbeat, unavailable("The Chroma server is away or busy. The gateway holds only requests with a token.")},
 		"WrongToken": {
 			"wrong", "GET", collection,
-			answer{Status: 401, Message: "This Chroma needs a valid token: send one header, Authorization: Bearer <token> or X-Chroma-Token: <token>."},
+			answer{Status: 401, Message: "This Chroma needs a valid token, and the token of the request is unknown or revoked. A new token can take some minutes to work."},
 		},
 	} {
 		if diff := cmp.Diff(test.want, s.send(t.Context(), test.token, test.method, test.path, nil)); diff != "" {
@@ -264,11 +270,19 @@ func (zeros) Read(part []byte) (int, error) { clear(part); return len(part), nil
 
 func TestLimitsOfHeldRequests(t *testing.T) {
 	skip.Slow(t)
-	full := answer{
-		Status: 503, RetryAfter: "5",
-		Message: "The Chroma server is away or busy, and the gateway holds at most 1000 requests and 96 MiB, and no body above 48 MiB. The request changed nothing. Try again later.",
-	}
-	for name, test := range map[string]struct{ requests, size int64 }{"Number": {MostHeld, 100}, "Size": {3, MostBytes / 3}} {
+	for name, test := range map[string]struct {
+		requests, size int64
+		// next is the size of a body that finds no room.
+		next int64
+		says string
+	}{
+		"Number": {MostHeld, 100, 100, "holds 1000 requests. Your client has the most of them."},
+		"Size":   {2, (MostBytes - reservedBytes) / 2, 1 << 20, "has no room for this body. It holds 96 MiB in all, and no body above 48 MiB."},
+	} {
+		full := answer{
+			Status: 503, RetryAfter: "5",
+			Message: "The Chroma server is away or busy, and the gateway " + test.says + " The request changed nothing. Try again later.",
+		}
 		t.Run(name, func(t *testing.T) {
 			address := server.FreeAddress(t)
 			s, clients := start(t, address, time.Minute), sync.WaitGroup{}
@@ -285,7 +299,7 @@ func TestLimitsOfHeldRequests(t *testing.T) {
 					s.await(fmt.Sprint("chroma_gateway_held_requests ", i+1))
 				}
 			}
-			if diff := cmp.Diff(full, add(100)); diff != "" {
+			if diff := cmp.Diff(full, add(test.next)); diff != "" {
 				t.Errorf("-want, +got:\n%s", diff)
 			}
 			writes, size := counting(t, address)
@@ -334,7 +348,7 @@ func TestBusyServerHoldsRequests(t *testing.T) {
 		go s.send(t.Context(), "valid", "GET", collection, nil)
 		<-arrived
 	}
-	want := answer{Status: 503, RetryAfter: "5", Message: "The Chroma server did not answer within 300ms. The request changed nothing. Try again later."}
+	want := answer{Status: 503, RetryAfter: "5", Message: "The Chroma server is busy: this request has waited behind others for 300ms. The request changed nothing. Try again later."}
 	if diff := cmp.Diff(want, s.send(t.Context(), "valid", "GET", collection, nil)); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
 	}
@@ -346,7 +360,7 @@ func TestStalledBodyEnds(t *testing.T) {
 	type result struct{ Read, Left bool }
 	results := make(chan result, 1)
 	front := httptest.NewServer(endingStalls(http.HandlerFunc(func(_ http.ResponseWriter, request *http.Request) {
-		_, err := readBody(request, &budget{most: MostBytes})
+		_, err := (&buffer.Budget{Most: MostBytes, Largest: largestBody}).Read(request)
 		time.Sleep(2 * longest) // The deadline must not end a request that is held.
 		results <- result{Read: err == nil, Left: request.Context().Err() != nil}
 	}), longest))

@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/function-chroma/function-chroma/agent/access/buffer"
 	"github.com/function-chroma/function-chroma/test/support/server"
 )
 
@@ -80,7 +81,7 @@ func TestHarmfulBodyThatIsNotHeld(t *testing.T) {
 	counting(t, address)
 	s := start(t, address, time.Minute)
 	s.await("chroma_gateway_server_up 1")
-	body := `{"uris":["` + strings.Repeat("a", largestBody+largestPart) + `"],"metadatas":[{"chroma:document":7}]}`
+	body := `{"uris":["` + strings.Repeat("a", largestBody+buffer.LargestPart) + `"],"metadatas":[{"chroma:document":7}]}`
 	if got := s.send(t.Context(), "valid", http.MethodPost, collection+"/add", strings.NewReader(body)); got.Status != http.StatusBadRequest {
 		t.Errorf("want 400, got %+v", got)
 	}

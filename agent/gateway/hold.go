@@ -1,25 +1,35 @@
 package gateway
 
 import (
+	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/access"
+	"github.com/function-chroma/function-chroma/agent/access/buffer"
+	"github.com/function-chroma/function-chroma/agent/access/cors"
+	"github.com/function-chroma/function-chroma/agent/access/share"
 	"github.com/function-chroma/function-chroma/internal/intake"
 )
 
 // Why a request gets no answer from the server.
 var (
-	errTimeout    = errors.New("the server was away for too long")
+	errTimeout    = errors.New("the request has waited for too long")
+	errAway       = fmt.Errorf("%w: the server is away", errTimeout)
+	errBusy       = fmt.Errorf("%w: the server is busy", errTimeout)
+	errComponent  = fmt.Errorf("%w: a component is away", errTimeout)
 	errFull       = errors.New("the gateway holds too much")
-	errAnonymous  = errors.New("a request without a token is not held")
+	errTooMany    = fmt.Errorf("%w: too many requests", errFull)
+	errTooLarge   = fmt.Errorf("%w: too many bytes", errFull)
+	errNotHeld    = errors.New("a request without a token is not held")
 	errUnanswered = errors.New("the server did not answer")
 	errLostWrite  = errors.New("the server did not answer a write")
 )
 
 const (
-	// mostUnanswered attempts of one request. It may be the request that makes the server crash.
+	// mostUnanswered attempts of one request. It may break each connection, for example by ending the server's agent.
 	mostUnanswered = 3
 	// untilNextAttempt keeps a request from spinning if the server answers only probes.
 	untilNextAttempt = 50 * time.Millisecond
@@ -33,22 +43,24 @@ type holder struct {
 	// distributed says that the server is a frontend, with components behind it.
 	distributed bool
 	collections intake.Collections
+	origins     *cors.Origins
 	// requests that are held, and the bytes of all bodies in memory.
-	requests, bytes budget
+	requests *share.Pool
+	bytes    buffer.Budget
 	// sending has an element for each request that waits for the first line of its response.
 	sending chan struct{}
 	metrics metrics
 }
 
 func (h *holder) RoundTrip(request *http.Request) (response *http.Response, err error) {
-	content, err := readBody(request, &h.bytes)
-	defer h.bytes.give(content.taken)
+	content, err := h.bytes.Read(request) // Go notices that a client has left only after its body was read.
+	defer h.bytes.Release(content)
 	if err != nil {
 		return nil, err
 	}
 	e := &exchange{request: request, effect: access.EffectOf(request), body: content, arrived: time.Now()}
 	switch {
-	case e.effect == access.Deletes && content.rest == nil:
+	case e.effect == access.Deletes && content.Whole():
 		response, err = h.delete(e)
 	case h.distributed:
 		response, err = h.deliverChecked(e)
@@ -85,19 +97,20 @@ func (h *holder) deliver(e *exchange) (*http.Response, error) {
 			lost++
 		}
 		switch {
+		case result == fatal:
+			return nil, access.ErrEnded
 		case lost > 0 && e.effect != access.Reads && !e.repeatable():
 			return nil, errors.Join(errLostWrite, err)
 		case lost > 0 && !e.repeatable(), lost == mostUnanswered:
 			return nil, errUnanswered
 		case time.Since(e.arrived) > h.timeout:
-			return nil, errTimeout
+			return nil, errAway
 		}
 	}
 }
 
 // hold a request while the server is away or has enough to do. Without an error, the request has an element in sending.
 func (h *holder) hold(e *exchange) error {
-	ctx := e.request.Context()
 	if h.server.away() == nil {
 		select {
 		case h.sending <- struct{}{}:
@@ -105,18 +118,18 @@ func (h *holder) hold(e *exchange) error {
 		default:
 		}
 	}
-	switch {
-	case access.Anonymous(ctx):
-		return errAnonymous
-	case e.body.rest != nil && h.server.away() != nil, !h.requests.take(1):
-		return errFull
+	if !e.body.Whole() && h.server.away() != nil {
+		return errTooLarge
 	}
-	defer h.requests.give(1)
-	defer func(began time.Time) { e.held += time.Since(began) }(time.Now())
+	ctx, release, err := h.takePlace(e)
+	if err != nil {
+		return err
+	}
+	defer release()
 	for timeout := time.After(h.timeout - time.Since(e.arrived)); ctx.Err() == nil; {
-		back, turn := h.server.away(), h.sending
+		back, turn, late := h.server.away(), h.sending, errBusy
 		if back != nil {
-			turn = nil
+			turn, late = nil, errAway
 		}
 		select {
 		case turn <- struct{}{}:
@@ -126,9 +139,38 @@ func (h *holder) hold(e *exchange) error {
 			<-h.sending
 		case <-back:
 		case <-timeout:
-			return errTimeout
+			return late
 		case <-ctx.Done():
 		}
+	}
+	return whyReleased(ctx)
+}
+
+// takePlace among the held requests. The context ends if the client leaves, or if the request must give way.
+func (h *holder) takePlace(e *exchange) (_ context.Context, release func(), _ error) {
+	client, authenticated := access.ClientOf(e.request.Context())
+	// A preflight has no token. If the origin is known, the gateway answers it, and holds the request that follows.
+	isPreflight := cors.IsPreflight(e.request)
+	if isPreflight && h.origins.Allowed(e.request) || !isPreflight && !authenticated {
+		return nil, nil, errNotHeld
+	}
+	ctx, end := context.WithCancelCause(e.request.Context())
+	place, taken := h.requests.Take(client, func() { end(errTooMany) })
+	if !taken {
+		end(nil)
+		return nil, nil, errTooMany
+	}
+	began := time.Now()
+	return ctx, func() {
+		place.Release()
+		end(nil)
+		e.held += time.Since(began)
+	}, nil
+}
+
+func whyReleased(ctx context.Context) error {
+	if errors.Is(context.Cause(ctx), errTooMany) {
+		return errTooMany
 	}
 	return access.ErrLeft
 }

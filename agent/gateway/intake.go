@@ -26,7 +26,7 @@ var errLargeBody = errors.New("the body is larger than Chroma accepts")
 func (h *holder) deliverChecked(e *exchange) (*http.Response, error) {
 	switch operation := access.OperationOf(e.request); operation {
 	case "create_collection", "update_collection":
-		if max(e.body.size, e.request.ContentLength) > intake.LargestDescription {
+		if max(e.body.Size(), e.request.ContentLength) > intake.LargestDescription {
 			return nil, intake.ErrDescription
 		}
 	case "collection_add", "collection_update", "collection_upsert":
@@ -51,19 +51,19 @@ func (h *holder) deliverChecked(e *exchange) (*http.Response, error) {
 // admit holds a write of records until the compactor can take it.
 func (h *holder) admit(e *exchange, merges bool) (func(intake.Outcome), error) {
 	switch {
-	case e.body.rest != nil && e.body.size >= largestBody:
+	case !e.body.Whole() && e.body.Size() >= largestBody:
 		return nil, errLargeBody
-	case e.body.rest != nil:
-		return nil, errFull // What is not in memory cannot be checked.
+	case !e.body.Whole():
+		return nil, errTooLarge // What is not in memory cannot be checked.
 	}
-	write, err := intake.Measure(e.body.reader(), merges)
+	write, err := intake.Measure(e.body.Reader(), merges)
 	if err != nil {
 		return nil, err
 	}
 	about := frontend{holder: h, write: e, id: path.Base(path.Dir(e.request.URL.Path))}
 	for {
 		done, err := h.collections.Admit(about.id, write, about)
-		if !errors.Is(err, intake.ErrBacklog) || h.bytes.used.Load() > mostBytesForBacklog ||
+		if !errors.Is(err, intake.ErrBacklog) || h.bytes.Used() > mostBytesForBacklog ||
 			h.await(e, untilBacklogAttempt) != nil {
 			return done, err
 		}

@@ -178,3 +178,16 @@ func (p *presence) checkUntilLost(ctx context.Context) bool {
 		}
 	}
 }
+
+// unlessAway is a transport that fails at once while the server is away.
+type unlessAway struct {
+	server *presence
+	next   http.RoundTripper
+}
+
+func (u unlessAway) RoundTrip(request *http.Request) (*http.Response, error) {
+	if u.server.away() != nil {
+		return nil, errAway
+	}
+	return u.next.RoundTrip(request) //nolint:wrapcheck // The caller ignores it.
+}

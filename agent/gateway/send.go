@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/access"
+	"github.com/function-chroma/function-chroma/agent/access/buffer"
 )
 
 // longestContinue is how long the server can take to ask for a body. After that, the gateway offers it on another connection.
@@ -24,13 +25,15 @@ const (
 	notSent
 	// unanswered: the server may have acted on it.
 	unanswered
+	// fatal: the server ended while it worked on this read, which may have been the cause.
+	fatal
 )
 
 // An exchange is a request on its way through the gateway.
 type exchange struct {
 	request *http.Request
 	effect  access.Effect
-	body    body
+	body    buffer.Body
 	arrived time.Time
 	// held is how long it has waited for the server.
 	held time.Duration
@@ -41,17 +44,17 @@ type exchange struct {
 // repeatable says whether the server can get the request twice without harm.
 func (e *exchange) repeatable() bool {
 	safe := e.request.Method == http.MethodGet || e.request.Method == http.MethodHead || e.request.Method == http.MethodOptions
-	return (safe || e.effect == access.Reads) && e.body.rest == nil
+	return (safe || e.effect == access.Reads) && e.body.Whole()
 }
 
 // send a request once. A stopping server closes its idle connections, and a request can be on its way then. Once the server has asked for the
 // body with 100 Continue, it finishes the request before it stops.
 func (e *exchange) send(transport http.RoundTripper) (*http.Response, outcome, error) {
-	connected, content := &atomic.Bool{}, &offer{body: e.body.reader()}
+	connected, content := &atomic.Bool{}, &offer{body: e.body.Reader()}
 	trace := &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected.Store(true) }}
 	var ctx context.Context // The response needs it, so only a failure or the end of the client's request ends it.
 	ctx, content.abort = context.WithCancel(httptrace.WithClientTrace(e.request.Context(), trace))
-	hasBody := e.body.size > 0 || e.body.rest != nil
+	hasBody := e.body.Size() > 0 || !e.body.Whole()
 	asks := hasBody && !e.repeatable() && (e.effect == access.Writes || e.effect == access.Reads)
 	if e.repeatable() {
 		defer context.AfterFunc(e.server, content.abort)()
@@ -61,30 +64,29 @@ func (e *exchange) send(transport http.RoundTripper) (*http.Response, outcome, e
 		defer patience.Stop()
 		trace.Wait100Continue = func() { patience.Reset(longestContinue) }
 	}
-	request := e.request.WithContext(ctx)
-	switch {
-	case asks:
+	request := e.body.In(e.request.WithContext(ctx))
+	if asks {
 		request.Body, request.Header = io.NopCloser(content), request.Header.Clone()
 		request.Header.Set("Expect", "100-continue")
-	case hasBody:
-		request.Body = io.NopCloser(content.body)
-	default:
-		request.Body = nil
 	}
-	if e.body.rest == nil {
-		request.ContentLength, request.TransferEncoding = e.body.size, nil
+	if !e.repeatable() { // Only the gateway may decide to send it again.
+		request.GetBody = nil
 	}
 	response, err := transport.RoundTrip(request)
 	if err == nil && response.StatusCode != http.StatusBadGateway { // Only the server's agent has this status.
 		return response, answered, nil
 	}
-	unchanged := !connected.Load()
+	unchanged, ended := !connected.Load(), errors.Is(err, access.ErrEnded)
 	if err == nil {
-		unchanged = response.Header.Get(access.HeaderUnchanged) != "" && e.body.rest == nil
+		unchanged = response.Header.Get(access.HeaderUnchanged) != "" && e.body.Whole()
+		ended = response.Header.Get(access.HeaderEnded) != ""
 		err = errors.Join(errNoServer, response.Body.Close())
 	}
-	if asks && content.withdraw() || unchanged {
+	switch {
+	case asks && content.withdraw(), unchanged:
 		return nil, notSent, err
+	case ended:
+		return nil, fatal, err
 	}
 	return nil, unanswered, err
 }

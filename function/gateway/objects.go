@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
+	"unicode"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -58,6 +60,8 @@ type Deployment struct {
 	Distributed bool
 	// Backlog is how many bytes of large records each Pod lets wait for the compactor. Zero: no limit.
 	Backlog int
+	// Origins that the server allows in browsers.
+	Origins []string
 	// ignoresZones keeps the template of an earlier release.
 	ignoresZones bool
 }
@@ -119,12 +123,24 @@ func (d Deployment) Template() *applycorev1.PodTemplateSpecApplyConfiguration {
 		Tokens: folders.Tokens, LimitedTokens: folders.LimitedTokens, Certificate: folders.Certificate,
 	})...)
 	workload.LimitBacklog(container, d.Backlog)
+	if len(d.Origins) > 0 {
+		container.WithEnv(originsVariable(d.Origins))
+	}
 	metadata := d.Spec.PodMetadata.OrEmpty()
 	return applycorev1.PodTemplateSpec().
 		WithLabels(metadata.LabelSet()).
 		WithAnnotations(metadata.Annotations).
 		WithLabels(Labels(d.Name)).
 		WithSpec(pod.WithContainers(container))
+}
+
+// originsVariable omits an origin with a space, which no browser sends. Kubernetes would expand a single dollar sign.
+func originsVariable(origins []string) *applycorev1.EnvVarApplyConfiguration {
+	origins = slices.DeleteFunc(slices.Clone(origins), func(origin string) bool {
+		return strings.ContainsFunc(origin, unicode.IsSpace)
+	})
+	text := strings.ReplaceAll(strings.Join(origins, " "), "$", "$$")
+	return applycorev1.EnvVar().WithName(arguments.VariableOrigins).WithValue(text)
 }
 
 func (d Deployment) container() *applycorev1.ContainerApplyConfiguration {

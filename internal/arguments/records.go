@@ -23,6 +23,10 @@ const (
 // It is no flag, which an older agent would refuse.
 const VariableBacklog = "COMPACTOR_BACKLOG"
 
+// VariableOrigins has the origins that the server allows in browsers, with spaces between them. With them, a gateway can answer a page
+// before it has reached the server. It is no flag, which an older agent would refuse.
+const VariableOrigins = "CORS_ALLOW_ORIGINS"
+
 // VariableValdRestarts has a ValdRestart for each agent's name, as JSON. It is no flag, which an older agent would
 // refuse.
 const VariableValdRestarts = "VALD_RESTARTS"

@@ -1,8 +1,9 @@
-// Package harm finds requests that Chroma accepts but can never apply. Such a request stays in Chroma's log or in the settings of a
-// collection, and so breaks the collection or the whole server again after each restart.
+// Package harm finds requests that break a collection or the whole server. Chroma accepts some writes that it can never apply, and which
+// then break it again after each restart. And a filter with very many conditions crashes a single node.
 package harm
 
 import (
+	"cmp"
 	"io"
 	"net/http"
 	"strings"
@@ -13,22 +14,52 @@ type Error string
 
 func (e Error) Error() string { return string(e) }
 
+// A Server is a kind of Chroma.
+type Server int
+
+// The kinds.
+const (
+	SingleNode Server = iota
+	// Distributed runs filters without SQLite, and so has other limits.
+	Distributed
+)
+
 // Guard the body of a request to an escaped path. The last part of a harmful body is replaced by an Error, so Chroma cannot parse the body.
-func Guard(method, path string, body io.Reader) io.Reader {
+func (s Server) Guard(method, path string, body io.Reader) io.Reader {
+	var apply rules
 	// Only the end of the path counts: Chroma also serves paths that are in no table of routes, like those with an empty tenant.
 	switch method + " " + path[strings.LastIndexByte(path, '/')+1:] {
 	case "POST add", "POST update", "POST upsert":
-		return &guarded{body: body, scanner: scanner{rules: &records{}}}
+		apply = &records{}
 	case "POST commit":
-		return &guarded{body: body, scanner: scanner{rules: &commit{}}}
+		if apply = (&commit{}); s == SingleNode {
+			apply = both{apply, &filters{}}
+		}
+	case "POST get", "POST query", "POST delete", "POST search":
+		if s == SingleNode {
+			apply = &filters{}
+		}
 	case "POST collections":
-		return &guarded{body: body, scanner: scanner{rules: &settings{}}}
+		apply = &settings{}
 	}
 	if method == http.MethodPut {
-		return &guarded{body: body, scanner: scanner{rules: &settings{}}}
+		apply = &settings{}
 	}
-	return body
+	if apply == nil {
+		return body
+	}
+	return &guarded{body: body, scanner: scanner{rules: apply}}
 }
+
+// both rules apply to a body.
+type both [2]rules
+
+func (b both) see(path []step, token []byte) (skip bool) {
+	first, second := b[0].see(path, token), b[1].see(path, token)
+	return first || second
+}
+
+func (b both) harm() error { return cmp.Or(b[0].harm(), b[1].harm()) }
 
 // A guarded body fails only at its end. By then the client has sent everything, and so reads the answer.
 type guarded struct {

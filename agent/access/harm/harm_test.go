@@ -27,7 +27,7 @@ func (p inParts) Read(part []byte) (int, error) { return p.Reader.Read(part[:min
 func harmOf(t *testing.T, request, body string, size int) string {
 	t.Helper()
 	method, path, _ := strings.Cut(request, " ")
-	passed, err := io.ReadAll(Guard(method, path, inParts{strings.NewReader(body), size}))
+	passed, err := io.ReadAll(SingleNode.Guard(method, path, inParts{strings.NewReader(body), size}))
 	found, harmful := errors.AsType[Error](err)
 	if harmful && json.Valid(passed) || !harmful && string(passed) != body {
 		t.Errorf("%v: the server got %.100q", err, passed)
@@ -73,7 +73,7 @@ func examples() map[string]example {
 		"DocumentOfOther":  {update, `{"metadatas":[null,{"chroma:document":7}],"documents":["a",null]}`, "metadatas[1]"},
 		"LateRecord":       {update, `{"metadatas":[` + strings.Repeat("{},", mostRemembered) + `{"chroma:document":7}]}`, "metadatas[32768]"},
 		"FieldsAsList":     {update, `[["a"],[[1,2]],null,null,[{"chroma:document":7}]]`, document},
-		"AfterDeepField":   {update, `{"a":[[[[[[[[[{"b":"]"},1]]]]]]]]],"metadatas":[{"chroma:document":7}]}`, document},
+		"AfterDeepField":   {update, `{"a":` + strings.Repeat("[", deepest) + `{"b":"]"},1` + strings.Repeat("]", deepest) + `,"metadatas":[{"chroma:document":7}]}`, document},
 		"InText":           {update, `{"documents":["\"metadatas\":[{\"chroma:document\":7}]"],"metadatas":[{"a":"chroma:document"}]}`, ""},
 		"InUnknownField":   {update, `{"other":{"metadatas":[{"chroma:document":7}]}}`, ""},
 		"OtherKeys":        {update, with(`"chroma:uri":7,"Chroma:Document":7,"chroma:document` + strings.Repeat(" ", 200) + `":7`), ""},
@@ -231,7 +231,7 @@ func BenchmarkGuard(b *testing.B) {
 		repeated(`"`+strings.Repeat(`A line with a \"word\" in it.\n`, 30)+`%d"`, 5000), repeated(`{"source":"a.pdf","page":%d}`, 5000))
 	b.SetBytes(int64(len(body)))
 	for b.Loop() {
-		if _, err := io.Copy(io.Discard, Guard("POST", "/add", bytes.NewReader(body))); err != nil {
+		if _, err := io.Copy(io.Discard, SingleNode.Guard("POST", "/add", bytes.NewReader(body))); err != nil {
 			b.Fatal(err)
 		}
 	}

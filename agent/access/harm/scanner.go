@@ -6,8 +6,8 @@ import (
 )
 
 const (
-	// deepest path that the rules see.
-	deepest = 8
+	// deepest path that the rules see. Chroma refuses JSON that is nested more deeply.
+	deepest = 128
 	// longestToken that the rules see whole. Each key that they know fits, also if all its letters are escaped.
 	longestToken = 128
 )

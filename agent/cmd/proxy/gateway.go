@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/url"
 	"runtime/debug"
+	"strings"
 
 	"k8s.io/utils/ptr"
 
@@ -33,6 +34,7 @@ type Gateway struct {
 	Address    string `default:":8001" help:"Address for the kubelet and Prometheus."`
 	Hibernated string `default:":8004" help:"Address that answers as a hibernated Chroma."`
 	Backlog    int    `env:"COMPACTOR_BACKLOG" help:"Bytes of large records that may wait for the compactor in a collection."`
+	Origins    string `env:"CORS_ALLOW_ORIGINS" help:"Origins that the server allows, with spaces between them. The gateway also learns them from the server."`
 }
 
 // Run until the Pod ends and its clients have left.
@@ -47,6 +49,7 @@ func (g Gateway) Run(ctx context.Context, out io.Writer) error {
 	options := gateway.Options{
 		Server: server, HoldTimeout: ptr.Deref(g.HoldTimeout, v1alpha1.DefaultHoldTimeout),
 		Certificate: g.Certificate, Log: logger, Distributed: g.Distributed, Backlog: g.Backlog,
+		Origins: strings.Fields(g.Origins),
 	}
 	if g.Tokens != "" {
 		options.Tokens = access.NewTokens(g.Tokens, g.LimitedTokens, log)

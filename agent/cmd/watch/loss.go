@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"net/url"
 	"sync"
 	"time"
 
@@ -40,10 +41,14 @@ func (s *sidecar) reportLoss(ctx context.Context, log func(error)) {
 }
 
 // unlessLost keeps clients from a new database. The probes still pass, so that the kubelet kills no server.
-func (s *sidecar) unlessLost(next http.Handler) http.Handler {
+func (s *sidecar) unlessLost(server *url.URL, next http.Handler) http.Handler {
+	lost := access.ForBrowsers(server, http.HandlerFunc(func(response http.ResponseWriter, _ *http.Request) {
+		access.Refuse(response, http.StatusServiceUnavailable,
+			"The data is unavailable, because the volume has lost its database. Run kubectl chroma status.")
+	}))
 	return http.HandlerFunc(func(response http.ResponseWriter, request *http.Request) {
 		if request.URL.EscapedPath() != access.Heartbeat && s.witness.SeesLoss() {
-			access.Refuse(response, http.StatusServiceUnavailable, "The data is unavailable. Run kubectl chroma status.")
+			lost.ServeHTTP(response, request)
 			return
 		}
 		next.ServeHTTP(response, request)

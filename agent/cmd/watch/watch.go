@@ -130,6 +130,7 @@ func (s *sidecar) run(ctx context.Context, out io.Writer, log func(error)) error
 	go s.watchForStall(ctx, log)
 	go s.watchForDamage(ctx, log)
 	go s.watchForLoss(ctx)
+	go s.trimWAL(ctx, log)
 	s.keep(ctx, log)
 	if ctx.Err() != nil && s.InPod() && s.steps != nil {
 		fmt.Fprintln(out, s.steps.stopper.Wait(s.serverEnded()))
@@ -151,8 +152,9 @@ func (s *sidecar) protect(ctx context.Context, out io.Writer, clients *sync.Wait
 		return chromadb.Owners(ctx, s.Folder, id, found)
 	}
 	proxy := access.New(server, s.tokens, owners, access.Log(slog.New(slog.NewJSONHandler(out, nil))), s.requests.Observe)
+	proxy = s.unlessLost(server, proxy)
 	clients.Go(func() {
-		if err := (access.Server{Certificate: s.Certificate}).Serve(ctx, listener, s.unlessLost(proxy)); err != nil {
+		if err := (access.Server{Certificate: s.Certificate}).Serve(ctx, listener, proxy); err != nil {
 			fmt.Fprintln(out, err)
 		}
 	})

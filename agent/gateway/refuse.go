@@ -1,0 +1,60 @@
+package gateway
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+
+	"github.com/function-chroma/function-chroma/agent/access"
+	"github.com/function-chroma/function-chroma/internal/intake"
+)
+
+// refuse a request that got no answer from the server.
+func (h *holder) refuse(response http.ResponseWriter, err error) {
+	if errors.Is(err, errLostWrite) {
+		h.metrics.lostWrites.Inc()
+	}
+	status, message := h.explain(err)
+	access.Refuse(response, status, message)
+}
+
+func (h *holder) explain(err error) (status int, message string) {
+	const notSent, see = " The request changed nothing. Try again later.", " If this lasts, run kubectl chroma status."
+	large, isLarge := errors.AsType[intake.Error](err)
+	batch, isLargeBatch := errors.AsType[intake.BatchError](err)
+	switch {
+	case isLargeBatch:
+		return http.StatusRequestEntityTooLarge, batch.Error()
+	case isLarge:
+		return http.StatusBadRequest, large.Error()
+	case errors.Is(err, intake.ErrBacklog):
+		return http.StatusTooManyRequests, fmt.Sprintf("More than %d MiB of this collection would wait "+
+			"for the compactor, which could run out of memory.%s If this lasts, run kubectl chroma status, "+
+			"or raise the memory limits in spec.distributed.", h.collections.Backlog>>20, notSent)
+	case errors.Is(err, errLargeBody):
+		return http.StatusRequestEntityTooLarge,
+			fmt.Sprintf("The body has more than %d MiB. Nothing was written. Send fewer records at a time.", largestBody>>20)
+	case errors.Is(err, errAway):
+		return http.StatusServiceUnavailable, fmt.Sprintf("The Chroma server did not answer within %s.", h.timeout) + notSent + see
+	case errors.Is(err, errBusy):
+		return http.StatusServiceUnavailable,
+			fmt.Sprintf("The Chroma server is busy: this request has waited behind others for %s.", h.timeout) + notSent
+	case errors.Is(err, errComponent):
+		return http.StatusServiceUnavailable,
+			fmt.Sprintf("A component of the Chroma did not answer within %s.", h.timeout) + notSent + see
+	case errors.Is(err, errTooMany):
+		return http.StatusServiceUnavailable, fmt.Sprintf("The Chroma server is away or busy, and the gateway holds %d requests. "+
+			"Your client has the most of them.", MostHeld) + notSent
+	case errors.Is(err, errTooLarge):
+		return http.StatusServiceUnavailable, fmt.Sprintf("The Chroma server is away or busy, and the gateway has no room for this body. "+
+			"It holds %d MiB in all, and no body above %d MiB.", MostBytes>>20, largestBody>>20) + notSent
+	case errors.Is(err, errNotHeld):
+		return http.StatusServiceUnavailable, "The Chroma server is away or busy. The gateway holds only requests with a token."
+	case errors.Is(err, errLostWrite):
+		return http.StatusBadGateway,
+			"The Chroma server may have got this write, but did not answer. Check whether it took effect before you send it again."
+	case errors.Is(err, access.ErrEnded):
+		return http.StatusBadGateway, access.MessageEnded
+	}
+	return http.StatusBadGateway, "The Chroma server got this request, but did not answer. Its log may say why."
+}
