@@ -357,6 +357,10 @@ bench-backup: ## Measure a backup of 1 GB and its restore on a new, real cluster
 bench-continuous: ## Measure the delay and the cost of a continuous backup on a new, real cluster.
 	$(MAKE) e2e E2E_TAGS=bench RUN='^TestMeasureContinuous'
 
+.PHONY: bench-traffic
+bench-traffic: ## Run the traffic of four applications on a new, real cluster, with restarts and backups: TRAFFIC_TIME=1h.
+	$(MAKE) e2e E2E_TAGS=bench RUN='^TestMeasureTraffic$$$$'
+
 .PHONY: bench-sizes
 bench-sizes: ## Measure a Chroma with RECORDS='100000 1000000' on a new, real cluster. LOADED=<folder> keeps the volumes for later runs.
 	$(MAKE) e2e E2E_TAGS=bench RUN='^TestMeasureSizes$$$$'

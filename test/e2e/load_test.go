@@ -5,11 +5,9 @@ package e2e
 import (
 	"context"
 	"crypto/tls"
-	"errors"
 	"fmt"
 	"net"
 	"net/http"
-	"net/http/httptrace"
 	"slices"
 	"strconv"
 	"sync"
@@ -21,31 +19,8 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/traffic"
 )
-
-// errRetried is a failure that Go's transport has hidden. Chroma's Python client would have shown it.
-var errRetried = errors.New("the connection broke, and the transport sent the request again")
-
-// once sends a request with a token, if there is one, and fails a request that needed a second attempt.
-type once struct {
-	*http.Transport
-
-	token string
-}
-
-func (o once) RoundTrip(request *http.Request) (*http.Response, error) {
-	var attempts atomic.Int32
-	request = request.Clone(httptrace.WithClientTrace(request.Context(), &httptrace.ClientTrace{GetConn: func(string) { attempts.Add(1) }}))
-	request.GetBody = nil // So the transport cannot repeat a write.
-	if o.token != "" {
-		request.Header.Set(chroma.TokenHeader, o.token)
-	}
-	response, err := o.Transport.RoundTrip(request)
-	if err == nil && attempts.Load() > 1 {
-		return nil, errors.Join(errRetried, response.Body.Close())
-	}
-	return response, err
-}
 
 // An application uses a Chroma through the address of its Service, as a Pod does, and never retries.
 type application struct {
@@ -95,7 +70,7 @@ func (s *scene) newApplication(name, token string, config *tls.Config) *applicat
 func (a *application) connect(token string, keepAlive bool) *http.Client {
 	transport := a.node.Transport()
 	transport.TLSClientConfig, transport.DisableKeepAlives = a.tls.Clone(), !keepAlive
-	return &http.Client{Transport: once{transport, token}, Timeout: patience}
+	return &http.Client{Transport: traffic.Once{Transport: transport, Token: token}, Timeout: patience}
 }
 
 func (a *application) addRecord(ctx context.Context, server *client.Client) error {
