@@ -84,3 +84,73 @@ func TestManyConnections(t *testing.T) {
 		})
 	}
 }
+
+// TestShortageOfConnections has room for ten connections. A request to /slow never ends.
+func TestShortageOfConnections(t *testing.T) {
+	type use struct {
+		token, path string
+		count       int
+	}
+	type want struct {
+		Status int
+		// Closed are the tokens of the earlier connections that have ended.
+		Closed []string
+	}
+	for name, test := range map[string]struct {
+		before []use
+		pause  time.Duration
+		token  string
+		want   want
+	}{
+		"OtherClient":        {before: []use{{"a", "/slow", 10}}, token: "b", want: want{200, []string{"a"}}},
+		"LargestClient":      {before: []use{{"a", "/slow", 7}, {"b", "/slow", 3}}, token: "a", want: want{Status: 503}},
+		"ThirdClient":        {before: []use{{"a", "/slow", 3}, {"b", "/slow", 7}}, token: "c", want: want{200, []string{"b"}}},
+		"IdleBeforeBusy":     {before: []use{{"b", "/", 2}, {"a", "/slow", 8}}, token: "c", want: want{200, []string{"b"}}},
+		"AbandonedByOther":   {before: []use{{"b", "/", 2}, {"a", "/slow", 8}}, pause: time.Second, token: "a", want: want{200, []string{"b"}}},
+		"OtherBetweenCalls":  {before: []use{{"b", "/", 2}, {"a", "/slow", 8}}, token: "a", want: want{Status: 503}},
+		"LeakLeavesLastRoom": {before: []use{{"a", "/", 11}}, token: "b", want: want{200, []string{"a", "a"}}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			tokens := secret(t, map[string]string{"a": "a", "b": "b", "c": "c"})
+			synctest.Test(t, func(t *testing.T) {
+				ctx, stop := context.WithCancel(t.Context())
+				listener, ended, closed := make(pipeListener), make(chan error), make(chan string, 20)
+				handler := Authenticate(tokensIn(tokens), http.HandlerFunc(func(response http.ResponseWriter, request *http.Request) {
+					if request.URL.Path == "/slow" {
+						<-request.Context().Done()
+					}
+					response.WriteHeader(http.StatusOK)
+				}))
+				go func() { ended <- Server{MostConnections: 10}.Serve(ctx, listener, handler) }()
+				defer func() { stop(); <-ended }()
+				dial := func(token, path string) net.Conn {
+					return listener.dial("GET " + path + " HTTP/1.1\r\nHost: a\r\nX-Chroma-Token: " + token + "\r\n\r\n")
+				}
+				for _, use := range test.before {
+					for range use.count {
+						other := dial(use.token, use.path)
+						defer other.Close()
+						go func() { io.Copy(io.Discard, other); closed <- use.token }()
+						synctest.Wait()
+					}
+				}
+				time.Sleep(test.pause)
+				client := dial(test.token, "/")
+				defer client.Close()
+				response, err := http.ReadResponse(bufio.NewReader(client), nil)
+				if err != nil {
+					t.Fatal(err)
+				}
+				response.Body.Close()
+				synctest.Wait()
+				got := want{Status: response.StatusCode}
+				for len(closed) > 0 {
+					got.Closed = append(got.Closed, <-closed)
+				}
+				if diff := cmp.Diff(test.want, got); diff != "" {
+					t.Errorf("-want, +got:\n%s", diff)
+				}
+			})
+		})
+	}
+}

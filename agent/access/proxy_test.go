@@ -234,6 +234,23 @@ func TestRefusalHasTheFormOfChroma(t *testing.T) {
 	}
 }
 
+func TestRefusedTokenNamesCause(t *testing.T) {
+	readable, missing := tokensIn(secret(t, map[string]string{"app": writer})), tokensIn(filepath.Join(t.TempDir(), "missing"))
+	for says, test := range map[string]struct {
+		tokens *Tokens
+		header http.Header
+	}{
+		"send one header":        {readable, http.Header{}},
+		"unknown or revoked":     {readable, http.Header{authorization: {"Bearer wrong"}}},
+		"several headers":        {readable, http.Header{authorization: {"Bearer a"}, v1alpha1.TokenHeader: {"b"}}},
+		"cannot read the Secret": {missing, http.Header{v1alpha1.TokenHeader: {writer}}},
+	} {
+		if got := test.tokens.whyRefused(test.header); !strings.Contains(got, says) {
+			t.Errorf("want %q, got %q", says, got)
+		}
+	}
+}
+
 func TestMissingSecretRefusesEverybody(t *testing.T) {
 	address := serveWith(t, "http://127.0.0.1:1", filepath.Join(t.TempDir(), "missing"), "")
 	for _, token := range []string{"", writer} {

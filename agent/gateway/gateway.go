@@ -23,8 +23,8 @@ const (
 	MostHeld = 1000
 	// MostBytes of the bodies that are in memory. A body that does not fit is passed on, but cannot be held.
 	MostBytes = 96 << 20
-	// reservedBytes of these are for small bodies.
-	reservedBytes = 8 << 20
+	// ReservedBytes of these are for small bodies.
+	ReservedBytes = 8 << 20
 	// largestBody in memory leaves room for others. Chroma accepts 40 MiB by default.
 	largestBody = MostBytes / 2
 	// MostConnections of clients with a token.
@@ -88,7 +88,7 @@ func New(ctx context.Context, options Options) *Gateway {
 		transport: transport, server: server, timeout: options.HoldTimeout, distributed: options.Distributed,
 		origins:  cors.New(access.HeartbeatOf(options.Server), unlessAway{server, requests}, options.Origins...),
 		requests: share.NewPool(MostHeld), sending: make(chan struct{}, mostToServer),
-		bytes: buffer.Budget{Most: MostBytes, Largest: largestBody, Reserved: reservedBytes},
+		bytes: buffer.Budget{Most: MostBytes, Largest: largestBody, Reserved: ReservedBytes},
 	}
 	h.collections.Backlog = options.Backlog
 	h.metrics = newMetrics(h)

@@ -45,7 +45,12 @@ func tokens(t *testing.T) *access.Tokens {
 
 func start(t *testing.T, address string, timeout time.Duration) started {
 	t.Helper()
-	gateway := New(t.Context(), Options{Server: &url.URL{Scheme: "http", Host: address}, HoldTimeout: timeout, Tokens: tokens(t), Log: slog.New(slog.DiscardHandler)})
+	return serve(t, Options{Server: &url.URL{Scheme: "http", Host: address}, HoldTimeout: timeout, Tokens: tokens(t), Log: slog.New(slog.DiscardHandler)})
+}
+
+func serve(t *testing.T, options Options) started {
+	t.Helper()
+	gateway := New(t.Context(), options)
 	listener := listen(t, "127.0.0.1:0")
 	go access.Server{MostConnections: MostConnections}.Serve(t.Context(), listener, gateway)
 	return started{Gateway: gateway, t: t, url: "http://" + listener.Addr().String()}
@@ -277,7 +282,7 @@ func TestLimitsOfHeldRequests(t *testing.T) {
 		says string
 	}{
 		"Number": {MostHeld, 100, 100, "holds 1000 requests. Your client has the most of them."},
-		"Size":   {2, (MostBytes - reservedBytes) / 2, 1 << 20, "has no room for this body. It holds 96 MiB in all, and no body above 48 MiB."},
+		"Size":   {2, (MostBytes - ReservedBytes) / 2, 1 << 20, "has no room for this body. It holds 96 MiB in all, and no body above 48 MiB."},
 	} {
 		full := answer{
 			Status: 503, RetryAfter: "5",
@@ -312,6 +317,45 @@ func TestLimitsOfHeldRequests(t *testing.T) {
 			}
 			s.await("chroma_gateway_held_bytes 0")
 			s.await(fmt.Sprint(`chroma_gateway_hold_duration_seconds_count{result="sent"} `, test.requests))
+		})
+	}
+}
+
+// TestFullGatewayHoldsOtherClient lets one client fill the gateway during a restart.
+func TestFullGatewayHoldsOtherClient(t *testing.T) {
+	skip.Slow(t)
+	for name, test := range map[string]struct {
+		requests, size int
+		// want are the numbers of the first client's requests, by their status.
+		want map[int]int
+	}{
+		"Number": {MostHeld, 100, map[int]int{200: MostHeld - 1, 503: 1}},
+		"Size":   {2, (MostBytes - ReservedBytes) / 2, map[int]int{200: 2}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			address := server.FreeAddress(t)
+			s, statuses, other := start(t, address, time.Minute), make(chan int, test.requests), make(chan answer)
+			for i := range test.requests {
+				go func() {
+					statuses <- s.send(t.Context(), "valid", "POST", collection+"/add", strings.NewReader(strings.Repeat(" ", test.size))).Status
+				}()
+				if i%100 == 99 || i == test.requests-1 {
+					s.await(fmt.Sprint("chroma_gateway_held_requests ", i+1))
+				}
+			}
+			go func() { other <- s.send(t.Context(), "reader", "POST", collection+"/query", strings.NewReader("{}")) }()
+			got := map[int]int{}
+			if test.requests == MostHeld {
+				got[<-statuses]++
+			}
+			s.await(fmt.Sprint("chroma_gateway_held_requests ", min(test.requests+1, MostHeld)))
+			counting(t, address)
+			for range test.requests - got[503] {
+				got[<-statuses]++
+			}
+			if diff := cmp.Diff([]any{answer{Status: 200}, test.want}, []any{<-other, got}); diff != "" {
+				t.Errorf("the other client and the first: -want, +got:\n%s", diff)
+			}
 		})
 	}
 }

@@ -32,7 +32,8 @@ func TestGatewayPod(t *testing.T) {
 	}
 	pod := reconcile.Convert[corev1.PodTemplateSpec](Deployment{
 		Name: "demo", Namespace: "vectors", Server: server, Access: &chroma.Access{TokensSecret: chroma.SecretReference{Name: "tokens"}},
-		Agent: settings.Agent{Image: "agent:1", PullSecrets: []string{"both", "agent"}},
+		Agent:   settings.Agent{Image: "agent:1", PullSecrets: []string{"both", "agent"}},
+		Origins: []string{"https://a.example", "not *", "https://$(b).example"},
 		Spec: chroma.Gateway{
 			HoldTimeout: &metav1.Duration{Duration: 5 * time.Minute},
 			PodMetadata: &chroma.PodMetadata{Metadata: chroma.Metadata{Annotations: map[string]string{"mesh": "off"}}},
@@ -60,6 +61,7 @@ func TestGatewayPod(t *testing.T) {
 		"Affinity":   {"Rules about other Pods are meant for the server.", pod.Spec.Affinity, affinity},
 		"Identity":   {"It is as important as the server, and never evicts it.", []string{pod.Spec.PriorityClassName, pod.Spec.ServiceAccountName}, []string{"high", "chroma"}},
 		"Pull":       {"Each Secret is named once.", pod.Spec.ImagePullSecrets, []corev1.LocalObjectReference{{Name: "both"}, {Name: "server"}, {Name: "agent"}}},
+		"Origins":    {"They stay text.", pod.Spec.Containers[0].Env, []corev1.EnvVar{{Name: "CORS_ALLOW_ORIGINS", Value: "https://a.example https://$$(b).example"}}},
 		"Metadata":   {"It has its own.", pod.Annotations, map[string]string{"mesh": "off"}},
 		"Grace":      {"It drains for 45 s, and then finishes its held requests.", *pod.Spec.TerminationGracePeriodSeconds, int64(360)},
 		"Restricted": {"It meets the strictest standard.", restricted.ForbiddenDetail(), ""},

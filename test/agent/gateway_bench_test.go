@@ -86,7 +86,7 @@ func BenchmarkTenantQuery(b *testing.B) {
 
 // BenchmarkGatewayMemory holds 1,000 requests with TLS, whose bodies fill the gateway, and then lets it send them. It reports the peak.
 func BenchmarkGatewayMemory(b *testing.B) {
-	body, tokens := strings.Repeat(" ", gateway.MostBytes/gateway.MostHeld), manyTokens(b)
+	body, tokens := strings.Repeat(" ", (gateway.MostBytes-gateway.ReservedBytes)/gateway.MostHeld), manyTokens(b)
 	sink := httptest.NewUnstartedServer(nil)
 	var away sync.RWMutex
 	sink.Config.Handler = http.HandlerFunc(func(response http.ResponseWriter, request *http.Request) {

@@ -12,6 +12,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/google/go-cmp/cmp"
+	"pgregory.net/rapid"
 )
 
 // inParts returns at most size bytes with each read.
@@ -57,56 +58,82 @@ func examples() map[string]example {
 		return `{"indices":[` + repeated("%d", indices) + `],"values":[` + repeated("%d", indices) + "]}"
 	}
 	const index = `{"float_list":{"vector_index":{"config":{"hnsw":{"max_neighbors":0}}}}}`
+	const get, chained = "POST /c/get", "where chains 1001 conditions"
+	list := func(operator string, conditions ...string) string {
+		return `{"` + operator + `":[` + strings.Join(conditions, ",") + "]}"
+	}
+	or := func(count int) string { return list("$or", repeated(`{"a":{"$in":[%d]}}`, count)) }
+	where := func(filter string) string { return `{"where":` + filter + "}" }
+	nested := or(1)
+	for range 50 {
+		nested = list("$and", nested, repeated(`{"a":%d}`, 19))
+	}
 	return map[string]example{
-		"Number":           {update, with(`"chroma:document":7`), document},
-		"Null":             {"POST /c/upsert", with(`"chroma:document" : null `) + "\n\n", document},
-		"List":             {"POST //add", with(`"chroma:document":["a"]`), document},
-		"String":           {update, with(`"chroma:document":"7"`), ""},
-		"AfterWord":        {create, `null [}`, ""},
-		"AfterString":      {update, `"a" ` + with(`"chroma:document":7`), ""},
-		"AfterSpace":       {update, " \t\r\n" + with(`"chroma:document":7`), document},
-		"Escapes":          {update, `{"m\u0065tadatas":[{"a\\":"\\\"","chroma\u003Adocument":true}]}`, document},
-		"LastKeyInvalid":   {update, with(`"chroma:document":"a","chroma:document":7`), document},
-		"LastKeyValid":     {update, with(`"chroma:document":7,"chroma:document":"a"`), ""},
-		"DocumentBefore":   {update, `{"documents":["a"],"metadatas":[{"chroma:document":7}]}`, ""},
-		"DocumentAfter":    {update, `{"metadatas":[{"chroma:document":7}],"documents":[""]}`, ""},
-		"DocumentOfOther":  {update, `{"metadatas":[null,{"chroma:document":7}],"documents":["a",null]}`, "metadatas[1]"},
-		"LateRecord":       {update, `{"metadatas":[` + strings.Repeat("{},", mostRemembered) + `{"chroma:document":7}]}`, "metadatas[32768]"},
-		"FieldsAsList":     {update, `[["a"],[[1,2]],null,null,[{"chroma:document":7}]]`, document},
-		"AfterDeepField":   {update, `{"a":` + strings.Repeat("[", deepest) + `{"b":"]"},1` + strings.Repeat("]", deepest) + `,"metadatas":[{"chroma:document":7}]}`, document},
-		"InText":           {update, `{"documents":["\"metadatas\":[{\"chroma:document\":7}]"],"metadatas":[{"a":"chroma:document"}]}`, ""},
-		"InUnknownField":   {update, `{"other":{"metadatas":[{"chroma:document":7}]}}`, ""},
-		"OtherKeys":        {update, with(`"chroma:uri":7,"Chroma:Document":7,"chroma:document` + strings.Repeat(" ", 200) + `":7`), ""},
-		"Query":            {"POST /c/query", with(`"chroma:document":7`), ""},
-		"MostOfAll":        {update, with(repeated(`"%d":1`, mostValues) + `,"a":[` + repeated("%d", mostElements) + "]"), ""},
-		"Values":           {update, with(repeated(`"%d":1`, mostValues+1)), "has 5460 values"},
-		"Elements":         {update, with(`"a":[` + repeated("%d", mostElements) + `],"b":["c"]`), "has 5462 elements"},
-		"Keys":             {update, with(repeated(`"%d":null`, mostKeys+1)), "has 32764 keys"},
-		"ManyRecords":      {update, `{"metadatas":[` + repeated(`{"a":1,"b":[%d]}`, 6000) + "]}", ""},
-		"EmptyVector":      {update, `{"embeddings":[[1],null,[ ]]}`, "embeddings[2] is empty"},
-		"EmptyBase64":      {update, `{"embeddings":["AACAPw==",""]}`, "embeddings[1] is empty"},
-		"NoVectors":        {update, `{"ids":[],"embeddings":[]}`, ""},
-		"Commit":           {commit, operations(`{"ids":["a"]}`, with(`"chroma:document":7`)), "In operations[1]: " + document},
-		"CommitAsList":     {commit, `[null,[],[["add",[["a"],[[1]],null,null,[{"chroma:document":7}]]]]]`, document},
-		"CommitOfLongList": {commit, operations(with(`"a":[` + repeated("%d", mostElements+1) + "]")), "has 5462 elements"},
-		"CommitOfDocument": {commit, operations(`{"metadatas":[{"chroma:document":7}],"documents":["a"]}`, `{"embeddings":[[1,2]]}`), ""},
-		"CommitOfOthers":   {commit, operations(`{"documents":["a"]}`, with(`"chroma:document":7`), `{"documents":["a"]}`), document},
-		"SparseDocument":   {update, with(`"chroma:document":{"#type":"sparse_vector","indices":[1],"values":[1]}`), document},
-		"MostIndices":      {update, with(`"a":` + sparse(mostIndices) + `,"b":` + sparse(1)), ""},
-		"Indices":          {update, with(`"a":` + sparse(mostIndices+1) + `,"b":` + sparse(1)), "has 32769 indices"},
-		"SparseAsList":     {update, with(`"a":[null,[` + repeated("%d", mostIndices+1) + "],[1],null]"), "has 32769 indices"},
-		"CommitOfIndices":  {commit, operations(with(`"a":` + sparse(mostIndices+1))), "has 32769 indices"},
-		"ManySparse":       {update, with(repeated(`"%d":`+sparse(1), mostValues+1)), ""},
-		"TooManySparse":    {update, with(repeated(`"%d":`+sparse(0), mostKeys+1)), "has 32764 keys"},
-		"Configuration":    {create, `{"configuration":{"hnsw":{"max_neighbors":0}}}`, "configuration.hnsw." + neighbors},
-		"NewConfiguration": {"PUT /c", `{"new_configuration":{"hnsw":{"max_neighbors":0}}}`, neighbors},
-		"Metadata":         {create, `{"metadata":{"hnsw:M":100001}}`, "metadata.hnsw:M is 100001"},
-		"Schema":           {create, `{"schema":{"keys":{"#embedding":` + index + `}}}`, neighbors},
-		"SchemaDefaults":   {create, `{"schema":{"defaults":` + index + `}}`, neighbors},
-		"EarlierNames":     {create, `{"schema":{"key_overrides":{"#embedding":{"#float_list":{"$vector_index":[]}}}}}`, "is a list"},
-		"SettingsAsList":   {create, `{"configuration":{"hnsw":[null,null,null,0]}}`, "configuration.hnsw is a list"},
-		"CreationAsList":   {create, `["a",null,null,{"hnsw:M":0}]`, "The body is a list"},
-		"UsualSettings":    {create, `{"metadata":{"hnsw:M":1,"max_neighbors":0,"a":[1]},"configuration":{"hnsw":{"max_neighbors":null}}}`, ""},
+		"LongestChain":       {get, where(or(longestChain)), ""},
+		"Chain":              {get, where(or(longestChain + 1)), chained},
+		"ChainOfAnd":         {"POST /c/delete", where(list(`$\u0061nd`, repeated(`{"a":%d}`, 1001))), chained},
+		"ChainAfterVectors":  {"POST /c/query", `{"query_embeddings":[[1,2],[3,4]],"where":` + or(1001) + "}", chained},
+		"ChainOfDocuments":   {get, `{"where_document":` + list("$or", repeated(`{"$contains":"%d"}`, 1001)) + "}", "where_document chains"},
+		"ChainOfEmptyLists":  {get, where(list("$or", strings.Repeat(`{"$and":[]},`, 1000)+`{"a":1}`)), chained},
+		"ChainThroughLevels": {get, where(nested), chained},
+		"LongListFirst":      {get, where(list("$or", or(600), repeated(`{"a":%d}`, 400))), chained},
+		"LongListLast":       {get, where(list("$or", repeated(`{"a":%d}`, 600), or(600))), ""},
+		"Groups":             {get, where(list("$or", slices.Repeat([]string{or(100)}, 60)...)), ""},
+		"TwoFilters":         {get, `{"where":` + or(900) + `,"where_document":` + or(900) + "}", ""},
+		"ManyValues":         {get, where(`{"a":{"$in":[` + repeated("%d", 50_000) + "]}}"), ""},
+		"ManyGroups":         {get, where(list("$or", slices.Repeat([]string{or(200)}, 200)...)), "where has 40200 conditions"},
+		"ChainInOtherField":  {get, `{"other":` + or(1001) + "}", ""},
+		"ChainInSearch":      {"POST /c/search", `{"searches":[{"filter":` + or(1) + `},{"filter":` + or(1001) + "}]}", "searches[1].filter chains"},
+		"ChainInCommit":      {commit, operations(where(or(1001))), chained},
+		"Number":             {update, with(`"chroma:document":7`), document},
+		"Null":               {"POST /c/upsert", with(`"chroma:document" : null `) + "\n\n", document},
+		"List":               {"POST //add", with(`"chroma:document":["a"]`), document},
+		"String":             {update, with(`"chroma:document":"7"`), ""},
+		"AfterWord":          {create, `null [}`, ""},
+		"AfterString":        {update, `"a" ` + with(`"chroma:document":7`), ""},
+		"AfterSpace":         {update, " \t\r\n" + with(`"chroma:document":7`), document},
+		"Escapes":            {update, `{"m\u0065tadatas":[{"a\\":"\\\"","chroma\u003Adocument":true}]}`, document},
+		"LastKeyInvalid":     {update, with(`"chroma:document":"a","chroma:document":7`), document},
+		"LastKeyValid":       {update, with(`"chroma:document":7,"chroma:document":"a"`), ""},
+		"DocumentBefore":     {update, `{"documents":["a"],"metadatas":[{"chroma:document":7}]}`, ""},
+		"DocumentAfter":      {update, `{"metadatas":[{"chroma:document":7}],"documents":[""]}`, ""},
+		"DocumentOfOther":    {update, `{"metadatas":[null,{"chroma:document":7}],"documents":["a",null]}`, "metadatas[1]"},
+		"LateRecord":         {update, `{"metadatas":[` + strings.Repeat("{},", mostRemembered) + `{"chroma:document":7}]}`, "metadatas[32768]"},
+		"FieldsAsList":       {update, `[["a"],[[1,2]],null,null,[{"chroma:document":7}]]`, document},
+		"AfterDeepField":     {update, `{"a":` + strings.Repeat("[", deepest) + `{"b":"]"},1` + strings.Repeat("]", deepest) + `,"metadatas":[{"chroma:document":7}]}`, document},
+		"InText":             {update, `{"documents":["\"metadatas\":[{\"chroma:document\":7}]"],"metadatas":[{"a":"chroma:document"}]}`, ""},
+		"InUnknownField":     {update, `{"other":{"metadatas":[{"chroma:document":7}]}}`, ""},
+		"OtherKeys":          {update, with(`"chroma:uri":7,"Chroma:Document":7,"chroma:document` + strings.Repeat(" ", 200) + `":7`), ""},
+		"Query":              {"POST /c/query", with(`"chroma:document":7`), ""},
+		"MostOfAll":          {update, with(repeated(`"%d":1`, mostValues) + `,"a":[` + repeated("%d", mostElements) + "]"), ""},
+		"Values":             {update, with(repeated(`"%d":1`, mostValues+1)), "has 5460 values"},
+		"Elements":           {update, with(`"a":[` + repeated("%d", mostElements) + `],"b":["c"]`), "has 5462 elements"},
+		"Keys":               {update, with(repeated(`"%d":null`, mostKeys+1)), "has 32764 keys"},
+		"ManyRecords":        {update, `{"metadatas":[` + repeated(`{"a":1,"b":[%d]}`, 6000) + "]}", ""},
+		"EmptyVector":        {update, `{"embeddings":[[1],null,[ ]]}`, "embeddings[2] is empty"},
+		"EmptyBase64":        {update, `{"embeddings":["AACAPw==",""]}`, "embeddings[1] is empty"},
+		"NoVectors":          {update, `{"ids":[],"embeddings":[]}`, ""},
+		"Commit":             {commit, operations(`{"ids":["a"]}`, with(`"chroma:document":7`)), "In operations[1]: " + document},
+		"CommitAsList":       {commit, `[null,[],[["add",[["a"],[[1]],null,null,[{"chroma:document":7}]]]]]`, document},
+		"CommitOfLongList":   {commit, operations(with(`"a":[` + repeated("%d", mostElements+1) + "]")), "has 5462 elements"},
+		"CommitOfDocument":   {commit, operations(`{"metadatas":[{"chroma:document":7}],"documents":["a"]}`, `{"embeddings":[[1,2]]}`), ""},
+		"CommitOfOthers":     {commit, operations(`{"documents":["a"]}`, with(`"chroma:document":7`), `{"documents":["a"]}`), document},
+		"SparseDocument":     {update, with(`"chroma:document":{"#type":"sparse_vector","indices":[1],"values":[1]}`), document},
+		"MostIndices":        {update, with(`"a":` + sparse(mostIndices) + `,"b":` + sparse(1)), ""},
+		"Indices":            {update, with(`"a":` + sparse(mostIndices+1) + `,"b":` + sparse(1)), "has 32769 indices"},
+		"SparseAsList":       {update, with(`"a":[null,[` + repeated("%d", mostIndices+1) + "],[1],null]"), "has 32769 indices"},
+		"CommitOfIndices":    {commit, operations(with(`"a":` + sparse(mostIndices+1))), "has 32769 indices"},
+		"ManySparse":         {update, with(repeated(`"%d":`+sparse(1), mostValues+1)), ""},
+		"TooManySparse":      {update, with(repeated(`"%d":`+sparse(0), mostKeys+1)), "has 32764 keys"},
+		"Configuration":      {create, `{"configuration":{"hnsw":{"max_neighbors":0}}}`, "configuration.hnsw." + neighbors},
+		"NewConfiguration":   {"PUT /c", `{"new_configuration":{"hnsw":{"max_neighbors":0}}}`, neighbors},
+		"Metadata":           {create, `{"metadata":{"hnsw:M":100001}}`, "metadata.hnsw:M is 100001"},
+		"Schema":             {create, `{"schema":{"keys":{"#embedding":` + index + `}}}`, neighbors},
+		"SchemaDefaults":     {create, `{"schema":{"defaults":` + index + `}}`, neighbors},
+		"EarlierNames":       {create, `{"schema":{"key_overrides":{"#embedding":{"#float_list":{"$vector_index":[]}}}}}`, "is a list"},
+		"SettingsAsList":     {create, `{"configuration":{"hnsw":[null,null,null,0]}}`, "configuration.hnsw is a list"},
+		"CreationAsList":     {create, `["a",null,null,{"hnsw:M":0}]`, "The body is a list"},
+		"UsualSettings":      {create, `{"metadata":{"hnsw:M":1,"max_neighbors":0,"a":[1]},"configuration":{"hnsw":{"max_neighbors":null}}}`, ""},
 	}
 }
 
@@ -120,6 +147,40 @@ func TestGuard(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestDistributedChromaTakesLongFilters(t *testing.T) {
+	test := examples()["Chain"]
+	passed, err := io.ReadAll(Distributed.Guard("POST", "/c/get", strings.NewReader(test.body)))
+	if err != nil || string(passed) != test.body {
+		t.Errorf("want the body unchanged, got %d bytes: %v", len(passed), err)
+	}
+}
+
+// TestChainEqualsDepthOfChromasTree builds random filters together with the depth of the expression that Chroma makes of them.
+func TestChainEqualsDepthOfChromasTree(t *testing.T) {
+	var draw func(t *rapid.T, levels int) (text string, depth int)
+	draw = func(t *rapid.T, levels int) (string, int) {
+		if levels == 0 || rapid.Bool().Draw(t, "isCondition") {
+			return rapid.SampledFrom([]string{`{"a":1}`, `{"b":{"$nin":["]}","$or"]}}`}).Draw(t, "condition"), 0
+		}
+		var texts []string
+		depth := 0
+		for range rapid.IntRange(0, 4).Draw(t, "parts") {
+			text, inner := draw(t, levels-1)
+			texts, depth = append(texts, text), max(depth, inner)+1
+			more := rapid.IntRange(0, 300).Draw(t, "more")
+			texts, depth = append(texts, slices.Repeat([]string{`{"a":1}`}, more)...), depth+more
+		}
+		return `{"` + rapid.SampledFrom([]string{"$and", "$or"}).Draw(t, "operator") + `":[` + strings.Join(texts, ",") + "]}", depth
+	}
+	rapid.Check(t, func(t *rapid.T) {
+		filter, depth := draw(t, 3)
+		_, err := io.ReadAll(SingleNode.Guard("POST", "/get", inParts{strings.NewReader(`{"where":` + filter + "}"), 97}))
+		if want := fmt.Sprintf("chains %d conditions", depth); depth > longestChain != (err != nil) || err != nil && !strings.Contains(err.Error(), want) {
+			t.Errorf("with the depth %d, got %v", depth, err)
+		}
+	})
 }
 
 // seen has the path and the first byte of each token.
@@ -173,9 +234,11 @@ func FuzzScanner(f *testing.F) {
 			f.Add(test.body, uint8(3))
 		}
 	}
+	f.Add(`{"query_embeddings":[[1]],"where":{"$or":[{"a":1},{"$and":[{"b":{"$in":[1]}}]}]},"searches":[{"filter":{"$or":[]}}]}`, uint8(3))
 	f.Fuzz(func(t *testing.T, body string, size uint8) {
 		harmOf(t, "PUT /c", body, int(size)+1)
 		harmOf(t, "POST /commit", body, int(size)+1)
+		harmOf(t, "POST /query", body, int(size)+1)
 		harmful := harmOf(t, "POST /add", body, int(size)+1) != ""
 		if !json.Valid([]byte(body)) || !utf8.ValidString(body) || !strings.ContainsAny(strings.TrimSpace(body)[:1], "{[") {
 			return

@@ -1,0 +1,175 @@
+package volume_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/skip"
+)
+
+func (n *nightly) walSize() int64 {
+	file, err := os.Stat(filepath.Join(n.folder, sqlite.Database+"-wal"))
+	must(n.t, err)
+	return file.Size()
+}
+
+// growWAL with one write of about half a megabyte.
+func (n *nightly) growWAL() {
+	n.nights++
+	must(n.t, n.chroma.Add(n.t.Context(), n.collection, client.Records{
+		IDs: []string{fmt.Sprint("large-", n.nights)}, Embeddings: [][]float32{make([]float32, n.dimension)},
+	}))
+}
+
+// keepReading with five clients whose requests spend almost all their time in SQLite. The function stop returns the first failure of each.
+func (n *nightly) keepReading() (stop func() error) {
+	collection, err := n.chroma.CreateCollection(n.t.Context(), client.Collection{Name: "texts"})
+	must(n.t, err)
+	records := client.Records{}
+	for i := range 300 {
+		records.IDs, records.Embeddings = append(records.IDs, fmt.Sprint(i)), append(records.Embeddings, []float32{1})
+		records.Documents = append(records.Documents, new(strings.Repeat("word ", 20)))
+	}
+	must(n.t, n.chroma.Add(n.t.Context(), collection.ID, records))
+	var conditions []any
+	for i := range 100 {
+		conditions = append(conditions, map[string]string{"$regex": fmt.Sprintf("x.%d", i)})
+	}
+	reading, end := context.WithCancel(n.t.Context())
+	var clients sync.WaitGroup
+	failures := make([]error, 5)
+	for i := range failures {
+		clients.Go(func() {
+			for reading.Err() == nil && failures[i] == nil {
+				_, failures[i] = n.chroma.Get(n.t.Context(), collection.ID, client.Selection{WhereDocument: map[string]any{"$or": conditions}})
+			}
+		})
+	}
+	return func() error { end(); clients.Wait(); return errors.Join(failures...) }
+}
+
+// largeVectors make the WAL grow quickly.
+const largeVectors = 100_000
+
+// The requests that read and then write would fail if the trimmer had the write lock meanwhile. They run between the other writes, which
+// would make them fail too.
+func TestWALStaysSmallWhileReadsOverlap(t *testing.T) {
+	t.Parallel()
+	n := startNightly(t, t.TempDir(), largeVectors)
+	stopReading, deadline := n.keepReading(), time.Now().Add(3*time.Minute)
+	trimmer := sqlite.Trimmer{Folder: n.folder}
+	var failures []string
+	for range scaled(20) {
+		for n.walSize() <= sqlite.LargeWAL {
+			if n.growWAL(); time.Now().After(deadline) {
+				t.Fatal("the reads must overlap, so that SQLite cannot reuse the WAL")
+			}
+		}
+		stopRequesting := n.keepRequesting()
+		for n.walSize() > sqlite.LargeWAL && time.Now().Before(deadline) {
+			must(t, trimmer.Trim(t.Context()))
+			time.Sleep(20 * time.Millisecond)
+		}
+		failures = append(failures, stopRequesting()...)
+		if size := n.walSize(); size > sqlite.LargeWAL {
+			t.Fatalf("the WAL still has %d bytes", size)
+		}
+	}
+	must(t, stopReading())
+	records, err := n.chroma.Count(t.Context(), n.collection)
+	must(t, err)
+	damage := n.number(`SELECT count(*) FROM pragma_integrity_check WHERE integrity_check != 'ok'`)
+	if diff := cmp.Diff([]any{[]string(nil), n.nights, int64(0)}, []any{failures, records, damage}); diff != "" {
+		t.Errorf("failed requests, records and damage: -want, +got:\n%s", diff)
+	}
+}
+
+// A backup reads for minutes, in the same process.
+func TestTrimmerLeavesLongReaderAlone(t *testing.T) {
+	t.Parallel()
+	n := startNightly(t, t.TempDir(), largeVectors)
+	n.growWAL()
+	backup, err := sqlite.OpenRunning(t.Context(), n.folder)
+	must(t, err)
+	defer backup.Close()
+	trimmer, got := sqlite.Trimmer{Folder: n.folder}, map[string]any{}
+	const entries = `SELECT count(*) FROM embeddings_queue`
+	must(t, backup.Snapshot(t.Context(), func() (err error) {
+		if _, err := backup.Number(t.Context(), entries); err != nil {
+			return err
+		}
+		for n.walSize() <= sqlite.LargeWAL {
+			n.growWAL()
+		}
+		// The trimmer opens this file only to keep requests waiting. SQLite has it open once.
+		locks := filepath.Join(n.folder, sqlite.Database+"-shm")
+		for range 5 {
+			err = errors.Join(err, trimmer.Trim(t.Context()))
+		}
+		got["TookMarks"], got["LargeDuringBackup"] = timesOpen(t, locks) > 1, n.walSize() > sqlite.LargeWAL
+		seen, readErr := backup.Number(t.Context(), entries)
+		got["EntriesOfBackup"] = seen
+		return errors.Join(err, readErr)
+	}))
+	must(t, trimmer.Trim(t.Context()))
+	got["SizeAfterwards"] = n.walSize()
+	want := map[string]any{"TookMarks": false, "LargeDuringBackup": true, "EntriesOfBackup": int64(1), "SizeAfterwards": int64(0)}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("-want, +got:\n%s", diff)
+	}
+}
+
+// timesOpen counts the descriptors of a file in this process.
+func timesOpen(t *testing.T, path string) (count int) {
+	t.Helper()
+	descriptors, err := filepath.Glob("/proc/self/fd/*")
+	must(t, err)
+	for _, descriptor := range descriptors {
+		if target, _ := os.Readlink(descriptor); target == path {
+			count++
+		}
+	}
+	return count
+}
+
+// The compaction keeps its connection for days, while other handles come and go.
+func TestHandlesShareTheFileWithLocks(t *testing.T) {
+	t.Parallel()
+	n, _ := besideIdleServer(t)
+	var counts []int
+	for range 3 {
+		n.number(`INSERT INTO written VALUES (1)`)
+		counts = append(counts, timesOpen(t, filepath.Join(n.folder, sqlite.Database+"-shm")))
+	}
+	if diff := cmp.Diff([]int{counts[0], counts[0], counts[0]}, counts); diff != "" || counts[0] == 0 {
+		t.Errorf("want the same number of open files after each write, got %v", counts)
+	}
+}
+
+// Without the gap, the write would ignore the readers in the end, and fail a request that reads and then writes.
+func TestInsistingWriteMakesGapBetweenReads(t *testing.T) {
+	skip.Slow(t)
+	t.Parallel()
+	n, db := besideIdleServer(t)
+	stopReading, stopRequesting := n.keepReading(), n.keepRequesting()
+	how := sqlite.Write{Timeout: 5 * time.Second, WithoutReaders: true, Insist: time.Minute}
+	err := db.Write(t.Context(), how, func(db sqlite.Writer) error {
+		time.Sleep(300 * time.Millisecond) // A request that could begin meanwhile would fail.
+		return db.Exec(t.Context(), `INSERT INTO written VALUES (1)`)
+	})
+	if diff := cmp.Diff([]string(nil), stopRequesting()); diff != "" {
+		t.Errorf("failed requests: -want, +got:\n%s", diff)
+	}
+	must(t, errors.Join(err, stopReading()))
+}
