@@ -20,6 +20,7 @@ jobs:
         - trial-power
         - fuzz FUZZTIME=1m
         - applications-test
+        - bench-traffic
         - e2e-tutorial
         - up-test-oldest
         # With the newest API server, which conda-forge lacks.

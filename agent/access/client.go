@@ -62,7 +62,7 @@ type clientConnection struct {
 	all       *connections
 	// admitted is sent by the first valid token.
 	admitted, closed signal
-	// place is nil until then.
+	// place is nil until the first valid token.
 	place        atomic.Pointer[share.Place]
 	readsHeaders atomic.Bool
 	// headerCost of the current request, in bytes of memory.
@@ -113,11 +113,11 @@ func (c *clientConnection) CloseWrite() error {
 
 func (c *clientConnection) isAdmitted() bool { return c.admitted.isSent() }
 
-// crowds says whether the connection should end after its answer, to leave room for other clients. Unlike the closing of an idle
+// shouldClose says whether the connection should end after its answer, to leave room for other clients. Unlike the closing of an idle
 // connection, that cannot meet a request on its way.
-func (c *clientConnection) crowds() bool {
+func (c *clientConnection) shouldClose() bool {
 	place := c.place.Load()
-	return place != nil && place.Crowds()
+	return place != nil && place.ShouldClose()
 }
 
 // A signal can be sent several times.

@@ -60,7 +60,7 @@ func (c *connections) changed(accepted net.Conn, state http.ConnState) {
 		case http.StateActive:
 			place.Use(place.Client())
 		case http.StateIdle:
-			place.Rest()
+			place.MarkIdle()
 		default:
 		}
 	}

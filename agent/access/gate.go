@@ -117,7 +117,7 @@ func (g gate) serve(response http.ResponseWriter, request *http.Request, isProbe
 		Refuse(response, http.StatusUnauthorized, g.tokens.whyRefused(request.Header))
 	case !admitted(request, nameOf(client, request)):
 		response.Header().Set("Connection", "close")
-		Refuse(response, http.StatusServiceUnavailable, "All connections to this Chroma are busy, and your client has the most. "+
+		Refuse(response, http.StatusServiceUnavailable, "All connections to this Chroma are busy, and your token or address has the most. "+
 			"The request changed nothing. Send fewer requests at the same time.")
 	default:
 		g.authenticated(response, request, client, called)

@@ -2,6 +2,8 @@ package access
 
 import (
 	"bytes"
+	"context"
+	"errors"
 	"io"
 	"net"
 	"net/http"
@@ -39,6 +41,9 @@ func useHTTP2(server *http.Server) {
 	server.HTTP2 = &http.HTTP2Config{MaxConcurrentStreams: mostStreams, MaxReadFrameSize: 16 << 10, MaxReceiveBufferPerStream: streamWindow}
 }
 
+// errGaveWay ends a stream whose place another client has got.
+var errGaveWay = errors.New("the request gave way to another client")
+
 // limitingStreams of all connections. With HTTP/1, the limit of connections also limits the requests.
 func limitingStreams(next http.Handler, most int) http.Handler {
 	running := share.NewPool(most)
@@ -48,14 +53,16 @@ func limitingStreams(next http.Handler, most int) http.Handler {
 			next.ServeHTTP(response, request)
 			return
 		}
-		place, taken := running.Take(connection.place.Load().Client(), connection.abort)
+		ctx, end := context.WithCancelCause(request.Context())
+		defer end(nil)
+		place, taken := running.Take(connection.place.Load().Client(), func() { end(errGaveWay) })
 		if !taken {
-			Refuse(response, http.StatusServiceUnavailable, "This Chroma has too many requests, and your client has the most. "+
+			Refuse(response, http.StatusServiceUnavailable, "This Chroma has too many requests, and your token or address has the most. "+
 				"The request changed nothing. Send fewer requests at the same time.")
 			return
 		}
 		defer place.Release()
-		next.ServeHTTP(response, request)
+		next.ServeHTTP(response, request.WithContext(ctx))
 	})
 }
 

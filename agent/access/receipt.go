@@ -15,8 +15,8 @@ import (
 // answers such a request. So the server has crashed or was killed, and the request may be the cause.
 var ErrEnded = errors.New("the server ended while it worked on the request")
 
-// NoticingEnds adds ErrEnded to the errors of a transport. It asks the server for 100 Continue, as a receipt. Only a
-// request with a body gets one, and no write is repeated anyway, so it watches only the reads that select records.
+// NoticingEnds adds ErrEnded to the errors of a transport. It asks Chroma for 100 Continue, as a receipt. It watches
+// only the reads of records that have a body: other reads get no 100 Continue, and writes are never repeated.
 func NoticingEnds(transport http.RoundTripper) http.RoundTripper { return endNoticer{transport} }
 
 type endNoticer struct{ next http.RoundTripper }

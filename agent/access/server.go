@@ -36,7 +36,7 @@ func (s Server) Serve(ctx context.Context, listener net.Listener, handler http.H
 		handler.ServeHTTP(closing{ResponseWriter: response, closes: func() bool {
 			connection := connectionOf(request)
 			// Without a token, HTTP/2 serves one request.
-			return ctx.Err() != nil || connection.crowds() || request.ProtoMajor == 2 && !connection.isAdmitted()
+			return ctx.Err() != nil || connection.shouldClose() || request.ProtoMajor == 2 && !connection.isAdmitted()
 		}}, request)
 	})
 	toHTTP2 := handover{Listener: listener, next: make(chan net.Conn), closed: newSignal()}

@@ -69,7 +69,7 @@ func (t *Tokens) whyRefused(header http.Header) string {
 	case strings.Join(values, "") == "":
 		return needsToken + ": send one header, Authorization: Bearer <token> or X-Chroma-Token: <token>."
 	case len(values) > 1:
-		return needsToken + ", and only one. The request has several headers Authorization or X-Chroma-Token: send only the right one."
+		return needsToken + ". The request has several headers with credentials, but no valid token in them, or two different ones. Send one valid token."
 	}
 	return needsToken + ", and the token of the request is unknown or revoked. A new token can take some minutes to work."
 }

@@ -49,16 +49,18 @@ func NewForwarder(
 		Transport:  transport,
 		BufferPool: &buffers{},
 		ErrorHandler: func(response http.ResponseWriter, request *http.Request, err error) {
-			if harmful, found := errors.AsType[harm.Error](err); found {
+			const unknownEffect = " If this was a write, check whether it took effect."
+			switch harmful, isHarmful := errors.AsType[harm.Error](err); {
+			case isHarmful:
 				Refuse(response, http.StatusBadRequest, harmful.Error())
-				return
+			case errors.Is(context.Cause(request.Context()), errGaveWay):
+				Refuse(response, http.StatusBadGateway,
+					"This Chroma had too many requests, and has ended this one, because your token or address had the most."+unknownEffect)
+			case request.Context().Err() != nil, errors.Is(err, ErrLeft): // A client that has only stalled still reads this.
+				Refuse(response, statusLeft, "The client stopped sending, or closed its connection, before the answer was ready."+unknownEffect)
+			default:
+				failed(response, err)
 			}
-			if request.Context().Err() != nil || errors.Is(err, ErrLeft) {
-				// A client that has only stalled still reads this.
-				Refuse(response, statusLeft, "The client stopped sending before the answer was ready. Check its network, and send the request again.")
-				return
-			}
-			failed(response, err)
 		},
 	}
 }

@@ -67,13 +67,13 @@ func TestFatalReadIsNotSentAgain(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c := startChroma(t, release)
 			to, _ := url.Parse(c.url)
+			options := Options{Server: to, HoldTimeout: 10 * time.Second, Distributed: true, Log: slog.New(slog.DiscardHandler)}
 			if behindProxy {
 				listener := listen(t, "127.0.0.1:0")
 				go access.Server{}.Serve(t.Context(), listener, access.NewForFrontend(to, tokens(t)))
-				to = &url.URL{Scheme: "http", Host: listener.Addr().String()}
+				options.Server, options.Tokens = &url.URL{Scheme: "http", Host: listener.Addr().String()}, tokens(t)
 			}
-			s := serve(t, Options{Server: to, HoldTimeout: 10 * time.Second, Tokens: tokens(t), Distributed: true, Log: slog.New(slog.DiscardHandler)})
-			got := s.send(t.Context(), "reader", http.MethodPost, c.items+"/get", strings.NewReader(`{"where":`+anyOf(20_000, `{"a":1}`)+"}"))
+			got := serve(t, options).send(t.Context(), "reader", http.MethodPost, c.items+"/get", strings.NewReader(`{"where":`+anyOf(20_000, `{"a":1}`)+"}"))
 			if diff := cmp.Diff(answer{Status: http.StatusBadGateway, Message: access.MessageEnded}, got); diff != "" {
 				t.Errorf("-want, +got:\n%s", diff)
 			}

@@ -21,6 +21,8 @@ import (
 const (
 	// MostHeld requests.
 	MostHeld = 1000
+	// mostPreflights that are held too. They have no token, and must not take the place of a request with one.
+	mostPreflights = 200
 	// MostBytes of the bodies that are in memory. A body that does not fit is passed on, but cannot be held.
 	MostBytes = 96 << 20
 	// ReservedBytes of these are for small bodies.
@@ -77,17 +79,19 @@ func New(ctx context.Context, options Options) *Gateway {
 	}
 	server := newPresence(heartbeatOf(options.Server, probes), requests.CloseIdleConnections, options.Log)
 	go server.watch(ctx)
-	transport, kind := access.NoticingEnds(requests), harm.SingleNode
-	switch {
-	case options.Distributed:
+	transport, kind := http.RoundTripper(requests), harm.SingleNode
+	if options.Distributed {
 		kind = harm.Distributed
-	case options.Tokens == nil: // Otherwise the server's agent repeats the reads.
-		transport = overlap.NewTransport(transport, access.UseOf, mostAttempts)
+	}
+	if options.Tokens == nil { // Otherwise the proxy beside the server does both.
+		if transport = access.NoticingEnds(transport); kind == harm.SingleNode {
+			transport = overlap.NewTransport(transport, access.UseOf, mostAttempts)
+		}
 	}
 	h := &holder{
 		transport: transport, server: server, timeout: options.HoldTimeout, distributed: options.Distributed,
 		origins:  cors.New(access.HeartbeatOf(options.Server), unlessAway{server, requests}, options.Origins...),
-		requests: share.NewPool(MostHeld), sending: make(chan struct{}, mostToServer),
+		requests: share.NewPool(MostHeld), preflights: share.NewPool(mostPreflights), sending: make(chan struct{}, mostToServer),
 		bytes: buffer.Budget{Most: MostBytes, Largest: largestBody, Reserved: ReservedBytes},
 	}
 	h.collections.Backlog = options.Backlog

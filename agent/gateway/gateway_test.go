@@ -136,7 +136,7 @@ func TestLostConnections(t *testing.T) {
 		"WriteWithoutBody":        {"POST", "/add", "", "closes", want{lost, []string{"POST"}}},
 		"Query":                   {"POST", "/query", "{}", "closes fails 200", want{ok, []string{"POST", "POST{}", "POST{}"}}},
 		"QueryNeverAnswered":      {"POST", "/query", "{}", "closes closes closes", want{answer{Status: 502, Message: lostRead}, []string{"POST", "POST", "POST"}}},
-		"QueryThatCrashes":        {"POST", "/query", "{}", "drops", want{crashed, []string{"POST{}"}}},
+		"AgentEndsDuringQuery":    {"POST", "/query", "{}", "drops 200", want{ok, []string{"POST{}", "POST{}"}}},
 		"CrashBehindAgent":        {"POST", "/get", "{}", "crashes", want{crashed, []string{"POST{}"}}},
 		"CatalogDuringCrash":      {"GET", "", "", "drops 200", want{ok, []string{"GET", "GET"}}},
 		"ForkAfterContinue":       {"POST", "/fork", "{}", "drops", want{lost, []string{"POST{}"}}},
@@ -281,12 +281,12 @@ func TestLimitsOfHeldRequests(t *testing.T) {
 		next int64
 		says string
 	}{
-		"Number": {MostHeld, 100, 100, "holds 1000 requests. Your client has the most of them."},
-		"Size":   {2, (MostBytes - ReservedBytes) / 2, 1 << 20, "has no room for this body. It holds 96 MiB in all, and no body above 48 MiB."},
+		"Number": {MostHeld, 100, 100, "The Chroma server is away or busy, and the gateway holds 1000 requests. Your token or address has the most of them."},
+		"Size":   {2, (MostBytes - ReservedBytes) / 2, 1 << 20, "The gateway must keep this body until the Chroma server takes it, but has no room for it. It holds 96 MiB in all, and no body above 48 MiB."},
 	} {
 		full := answer{
 			Status: 503, RetryAfter: "5",
-			Message: "The Chroma server is away or busy, and the gateway " + test.says + " The request changed nothing. Try again later.",
+			Message: test.says + " The request changed nothing. Try again later.",
 		}
 		t.Run(name, func(t *testing.T) {
 			address := server.FreeAddress(t)

@@ -45,8 +45,8 @@ type holder struct {
 	collections intake.Collections
 	origins     *cors.Origins
 	// requests that are held, and the bytes of all bodies in memory.
-	requests *share.Pool
-	bytes    buffer.Budget
+	requests, preflights *share.Pool
+	bytes                buffer.Budget
 	// sending has an element for each request that waits for the first line of its response.
 	sending chan struct{}
 	metrics metrics
@@ -149,13 +149,17 @@ func (h *holder) hold(e *exchange) error {
 // takePlace among the held requests. The context ends if the client leaves, or if the request must give way.
 func (h *holder) takePlace(e *exchange) (_ context.Context, release func(), _ error) {
 	client, authenticated := access.ClientOf(e.request.Context())
-	// A preflight has no token. If the origin is known, the gateway answers it, and holds the request that follows.
-	isPreflight := cors.IsPreflight(e.request)
-	if isPreflight && h.origins.Allowed(e.request) || !isPreflight && !authenticated {
+	isPreflight, pool := cors.IsPreflight(e.request), h.requests
+	switch {
+	case isPreflight && h.origins.Allowed(e.request):
+		return nil, nil, errNotHeld // Origins.Complete turns this error into 200, and the request that follows is held.
+	case isPreflight:
+		pool = h.preflights
+	case !authenticated:
 		return nil, nil, errNotHeld
 	}
 	ctx, end := context.WithCancelCause(e.request.Context())
-	place, taken := h.requests.Take(client, func() { end(errTooMany) })
+	place, taken := pool.Take(client, func() { end(errTooMany) })
 	if !taken {
 		end(nil)
 		return nil, nil, errTooMany

@@ -44,9 +44,9 @@ func (h *holder) explain(err error) (status int, message string) {
 			fmt.Sprintf("A component of the Chroma did not answer within %s.", h.timeout) + notSent + see
 	case errors.Is(err, errTooMany):
 		return http.StatusServiceUnavailable, fmt.Sprintf("The Chroma server is away or busy, and the gateway holds %d requests. "+
-			"Your client has the most of them.", MostHeld) + notSent
+			"Your token or address has the most of them.", MostHeld) + notSent
 	case errors.Is(err, errTooLarge):
-		return http.StatusServiceUnavailable, fmt.Sprintf("The Chroma server is away or busy, and the gateway has no room for this body. "+
+		return http.StatusServiceUnavailable, fmt.Sprintf("The gateway must keep this body until the Chroma server takes it, but has no room for it. "+
 			"It holds %d MiB in all, and no body above %d MiB.", MostBytes>>20, largestBody>>20) + notSent
 	case errors.Is(err, errNotHeld):
 		return http.StatusServiceUnavailable, "The Chroma server is away or busy. The gateway holds only requests with a token."

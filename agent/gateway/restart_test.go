@@ -3,6 +3,7 @@ package gateway
 import (
 	"context"
 	"database/sql"
+	"log/slog"
 	"net"
 	"net/http"
 	"net/url"
@@ -77,7 +78,11 @@ func TestRestartsFailNoRequest(t *testing.T) {
 				}
 			}
 			stop := startPod()
-			s := start(t, address, time.Minute)
+			options := Options{Server: &url.URL{Scheme: "http", Host: address}, HoldTimeout: time.Minute, Log: slog.New(slog.DiscardHandler)}
+			if test.withAgent {
+				options.Tokens = tokens(t)
+			}
+			s := serve(t, options)
 			chroma := client.NewVia(s.url, &http.Client{Transport: withoutRetry{&http.Transport{MaxIdleConnsPerHost: 10}, "valid"}})
 			reader := client.NewVia(s.url, &http.Client{Transport: withoutRetry{&http.Transport{}, "reader"}})
 			items, err := chroma.CreateCollection(t.Context(), client.Collection{Name: "items"})

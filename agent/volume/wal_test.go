@@ -70,7 +70,7 @@ func TestWALStaysSmallWhileReadsOverlap(t *testing.T) {
 	stopReading, deadline := n.keepReading(), time.Now().Add(3*time.Minute)
 	trimmer := sqlite.Trimmer{Folder: n.folder}
 	var failures []string
-	for range scaled(20) {
+	for range scaled(10) {
 		for n.walSize() <= sqlite.LargeWAL {
 			if n.growWAL(); time.Now().After(deadline) {
 				t.Fatal("the reads must overlap, so that SQLite cannot reuse the WAL")

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"fmt"
 	"net"
+	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -83,6 +84,9 @@ func TestMeasureTraffic(t *testing.T) {
 	if problems := slices.Concat(result.Failures, result.Wrong); len(problems) > 0 {
 		t.Errorf("the first problems:\n%s", strings.Join(problems[:min(40, len(problems))], "\n"))
 	}
+	if quarters[0].gateway.OpenFiles < traffic.MostIdle/2 {
+		t.Errorf("the idle connections of the application %s have not reached the two gateways", traffic.Web)
+	}
 	for _, grown := range quarters[1].grownSince(quarters[0]) {
 		t.Errorf("%s is not flat", grown)
 	}
@@ -109,7 +113,7 @@ func (s *scene) startTeam() traffic.Target {
 	address := read[corev1.Service](s, kindService, chroma.ServiceName(team)).Spec.ClusterIP
 	target := traffic.Target{
 		URL: "http://" + net.JoinHostPort(address, strconv.Itoa(workload.Port)), Tokens: map[string]string{},
-		Transport: s.node.Transport,
+		Transport: func() *http.Transport { return &http.Transport{DialContext: s.node.DialContext} }, // With keep-alive.
 	}
 	for _, tenant := range traffic.Tenants() {
 		s.chromaCommand(fine, "token", "create", team, tenant, "--tenant="+tenant, "--database="+traffic.Database,

@@ -30,8 +30,8 @@ func (s *setup) measure(plan traffic.Plan) outcome {
 	stop, began := s.peaks(), time.Now()
 	o := outcome{Result: traffic.Run(s.Context(), s.target, plan)}
 	o.peak = stop()
-	s.Logf("%d requests in %.0f s, %d failed. Peaks: server %s, agent %s, gateway %s, WAL %d MiB, other files %d MiB",
-		o.Requests, time.Since(began).Seconds(), len(o.Failures), o.peak.Server, o.peak.Agent, o.peak.Gateway, o.peak.WAL>>20, o.peak.Disk>>20)
+	s.Logf("%d requests in %.0f s, of which %d searches for files. %d failed. Peaks: server %s, agent %s, gateway %s, WAL %d MiB, other files %d MiB",
+		o.Requests, time.Since(began).Seconds(), o.FileSearches, len(o.Failures), o.peak.Server, o.peak.Agent, o.peak.Gateway, o.peak.WAL>>20, o.peak.Disk>>20)
 	return o
 }
 
@@ -72,7 +72,8 @@ func TestTwin(t *testing.T) {
 				plan.Halfway = s.restart
 			}
 			ours := s.measure(plan)
-			if !with.access && !with.gateway { // Promise 2 states this limit.
+			// Promise 2 states this limit. A damaged index would fail all searches.
+			if !with.access && !with.gateway && len(ours.Failures) < ours.FileSearches/2 {
 				ours.Failures = slices.DeleteFunc(ours.Failures, overlapped)
 			}
 			if problems := slices.Concat(ours.Failures, ours.Wrong); len(problems) > 0 {
@@ -83,6 +84,9 @@ func TestTwin(t *testing.T) {
 			}
 			for _, problem := range exceeded(peakLimits(alone, ours.peak)) {
 				t.Errorf("during the traffic, %s", problem)
+			}
+			if s.sample().Agent == (traffic.Usage{}) {
+				t.Error("the agent has ended")
 			}
 			must(t, retry.Policy{Timeout: time.Minute, Pause: 100 * time.Millisecond}.Do(t.Context(), func() (bool, error) {
 				if problems := exceeded(restLimits(s.sample())); len(problems) > 0 {

@@ -43,11 +43,20 @@ func New(heartbeat string, transport http.RoundTripper, configured ...string) *O
 }
 
 // Allowed says whether the server has allowed the origin of a request when it last answered.
-func (o *Origins) Allowed(request *http.Request) bool {
+func (o *Origins) Allowed(request *http.Request) bool { return o.headerFor(request) != "" }
+
+// headerFor a request is the value that the server has last given to Access-Control-Allow-Origin. It can be empty.
+func (o *Origins) headerFor(request *http.Request) string {
 	origin := request.Header.Get("Origin")
 	o.mutex.Lock()
 	defer o.mutex.Unlock()
-	return origin != "" && (o.known[origin] || o.known[anyOrigin])
+	switch {
+	case origin != "" && o.known[anyOrigin]:
+		return anyOrigin
+	case o.known[origin]:
+		return origin
+	}
+	return ""
 }
 
 // note the header of the server's answer to an origin.
@@ -100,7 +109,7 @@ type answer struct {
 
 	origins *Origins
 	request *http.Request
-	// replaced says that the body belongs to an error that the page does not get.
+	// replaced says that a failed preflight became 200, so Write drops the body of the error.
 	replaced bool
 }
 
@@ -112,14 +121,15 @@ func (a *answer) WriteHeader(status int) {
 	case allowed != "":
 		a.origins.note(origin, allowed)
 	case failed || a.origins.Allowed(a.request):
-		if a.origins.ask(a.request); a.origins.Allowed(a.request) {
-			header.Set(allowOrigin, origin)
+		a.origins.ask(a.request)
+		if allowed = a.origins.headerFor(a.request); allowed != "" {
+			header.Set(allowOrigin, allowed)
 			header.Set("Access-Control-Expose-Headers", "Retry-After")
 			header.Add("Vary", "Origin")
 		}
 	}
 	// A browser hides the error of a preflight. So the preflight passes, and the request itself gets the error.
-	if a.replaced = failed && IsPreflight(a.request) && header.Get(allowOrigin) != ""; a.replaced {
+	if a.replaced = failed && IsPreflight(a.request) && allowed != ""; a.replaced {
 		status = http.StatusOK
 		header.Del("Content-Type")
 		header.Del("Retry-After")

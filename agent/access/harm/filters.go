@@ -27,7 +27,7 @@ type filters struct {
 type list struct {
 	// depth is the length of its path.
 	depth int
-	// chain is the longest way from the list's end to a condition, and inner that within its current condition.
+	// chain is the depth of the list's SQL expression so far. inner is the depth of the condition that is being read.
 	chain, inner int
 }
 
@@ -84,7 +84,7 @@ func (f *filters) judge(path []step) {
 	case f.conditions > mostConditions:
 		f.found = cmp.Or[error](f.found, Error(fmt.Sprintf(
 			"%s has %d conditions, which Chroma cannot run, and which could crash the server. %s"+
-				"To use more than 5000 conditions, send several requests.", field, f.conditions, useIn)))
+				"Otherwise split the filter, and send at most 5000 conditions in each request.", field, f.conditions, useIn)))
 	case f.chain > longestChain:
 		f.found = cmp.Or[error](f.found, Error(fmt.Sprintf(
 			"%s chains %d conditions with $and or $or, which Chroma cannot run, and which could crash the server. %s"+

@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/function-chroma/function-chroma/agent/access/buffer"
 )
@@ -36,6 +37,10 @@ type Use struct {
 
 // The limits of the bodies that wait for a repetition. A search with 100 vectors of 1,536 dimensions has 3 MiB.
 const mostBytes, largestBody = 16 << 20, 4 << 20
+
+// A read that always fails, for example because it names a missing ID, must not keep the writes waiting for long. So
+// only the first attempts can begin later than longestRepetition.
+const firstAttempts, longestRepetition = 3, 2 * time.Second
 
 // A Transport sends a failed read again while the writes to its collection wait. So it succeeds however many writes
 // there are. Reads that succeed at once, and other collections, wait for nothing.
@@ -89,9 +94,10 @@ func (t *Transport) RoundTrip(request *http.Request) (*http.Response, error) {
 }
 
 func (t *Transport) repeat(request *http.Request, awaitTurn func() error) (*http.Response, error) {
-	for attempt := 1; ; attempt++ {
+	for attempt, began := 1, time.Now(); ; attempt++ {
 		response, err := t.next.RoundTrip(request)
-		if err != nil || attempt >= t.attempts || !missesRecord(response) {
+		isLast := attempt >= t.attempts || attempt >= firstAttempts && time.Since(began) > longestRepetition
+		if err != nil || isLast || !missesRecord(response) {
 			return response, err //nolint:wrapcheck // The caller looks at it.
 		}
 		_ = response.Body.Close()

@@ -70,7 +70,7 @@ func TestReadBesideEndlessWrites(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				server := &slowServer{writes: map[string]int{}, damaged: test.broken}
-				transport := NewTransport(server, useOf, 3)
+				transport := NewTransport(server, useOf, 20)
 				send := func(path string, body io.Reader, length int) string {
 					request, _ := http.NewRequestWithContext(t.Context(), http.MethodPost, path, io.NopCloser(body))
 					request.ContentLength = int64(length)

@@ -96,8 +96,8 @@ func (p *Place) Use(client string) bool {
 	return true
 }
 
-// Rest says that the place is idle until its next use.
-func (p *Place) Rest() {
+// MarkIdle says that the place is idle until its next use.
+func (p *Place) MarkIdle() {
 	p.pool.mutex.Lock()
 	defer p.pool.mutex.Unlock()
 	p.idle, p.since = true, time.Now()
@@ -110,9 +110,9 @@ func (p *Place) Client() string {
 	return p.client
 }
 
-// Crowds says whether the pool is almost full, and no client has more places than the client of this place. That client
-// should then keep no further place, so that the last tenth stays free for others.
-func (p *Place) Crowds() bool {
+// ShouldClose says whether the pool is almost full, and no client has more places than the client of this place. That
+// client should then keep no further place, so that the last tenth stays free for others.
+func (p *Place) ShouldClose() bool {
 	p.pool.mutex.Lock()
 	defer p.pool.mutex.Unlock()
 	if len(p.pool.places) <= p.pool.most-p.pool.most/10 {

@@ -9,7 +9,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// TestNoClientKeepsAnotherOut takes, uses, rests and releases places at random, beside a model of who has which place.
+// TestNoClientKeepsAnotherOut takes, uses and releases places at random, beside a model of who has which place.
 func TestNoClientKeepsAnotherOut(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		const most = 6
@@ -55,8 +55,8 @@ func TestNoClientKeepsAnotherOut(t *testing.T) {
 					owners[place], idle[place] = client, false
 				}
 			}),
-			"Rest":    onAny(func(place *Place) { place.Rest(); idle[place] = true }),
-			"Release": onAny(func(place *Place) { place.Release(); delete(owners, place) }),
+			"MarkIdle": onAny(func(place *Place) { place.MarkIdle(); idle[place] = true }),
+			"Release":  onAny(func(place *Place) { place.Release(); delete(owners, place) }),
 			"": func(t *rapid.T) {
 				if diff := cmp.Diff(counts(), pool.counts); diff != "" || len(owners) > most || pool.Taken() != int64(len(owners)) {
 					t.Fatalf("%d places are taken: -model, +pool:\n%s", pool.Taken(), diff)

@@ -14,7 +14,7 @@ import (
 
 // The offsets of some numbers in chroma.sqlite3-shm, which have four bytes in the order of the machine.
 const (
-	// offsetPages has the number of pages in the WAL, and offsetCopied the number of those that the database has too.
+	// offsetPages has mxFrame, the number of pages in the WAL. offsetCopied has nBackfill, the number of those that the database has too.
 	offsetPages, offsetCopied = 16, 96
 	// offsetMarks has the values of the read marks.
 	offsetMarks = 100
@@ -43,7 +43,8 @@ func (r *Running) drain(deadline time.Time) error {
 	}
 }
 
-// takeFreeMarks adds to the locked marks, and gives them the highest value. SQLite lets the holder of a lock change that value.
+// takeFreeMarks locks each free mark, and sets it to the length of the WAL, so that new readers choose it and wait. SQLite lets the holder of
+// a lock change the mark.
 func (r *Running) takeFreeMarks(locked []bool) (all bool, _ error) {
 	var header [offsetMarks]byte
 	if _, err := r.locks.ReadAt(header[:], 0); err != nil {
@@ -70,7 +71,8 @@ func (r *Running) takeFreeMarks(locked []bool) (all bool, _ error) {
 // admit the transactions that drain has kept waiting.
 func (r *Running) admit() error { return r.lock(lockOpenFile, unix.F_UNLCK, firstMark, lastMark) }
 
-// makeGap between the transactions of the server, and say whether it has. Those that have waited sleep a little longer.
+// makeGap waits until no transaction is open, and reports success. The transactions that had to wait are still asleep afterwards, so the
+// caller can write first.
 func (r *Running) makeGap(deadline time.Time) bool {
 	defer connections.exclude(r.file)()
 	return r.drain(deadline) == nil && r.admit() == nil

@@ -7,7 +7,7 @@ import (
 )
 
 // connections of this process. Closing a file releases all locks that the process has on it, also those of a running backup. So a file with
-// SQLite's locks is closed only after the last connection to its database. Until then, the handles take turns with it.
+// SQLite's locks is closed only after the last connection to its database. Until then, a closed handle leaves the file open for the next one.
 var connections = &connectionSet{databases: map[string]*shared{}} //nolint:gochecknoglobals // Locks belong to the process.
 
 // A connectionSet has what the connections to each database share, by its path.

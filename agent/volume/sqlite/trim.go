@@ -13,13 +13,12 @@ import (
 const (
 	// LargeWAL is the size from which on a Trimmer empties the WAL. Without readers, SQLite keeps it at half of that.
 	LargeWAL = 8 << 20
-	// patiencePerPage is how long requests may wait for the running ones, for each page in the WAL: a quarter of a second at LargeWAL.
-	// So only reads that are slower than that make the WAL grow further.
-	patiencePerPage = 125 * time.Microsecond
-	// SQLite fails a transaction that cannot begin for 10 s.
-	leastPatience, mostPatience = 25 * time.Millisecond, 4 * time.Second
-	// trimPause is how many times as long as an attempt took the requests then run undisturbed.
-	trimPause = 4
+	// largePages is about that size in pages.
+	largePages = 2 * restartPages
+	// The patience of an attempt is how long new requests may wait for the running ones. SQLite fails a request that has waited for 10 s.
+	leastPatience, usualPatience, mostPatience = 25 * time.Millisecond, 250 * time.Millisecond, 4 * time.Second
+	// After an attempt, a Trimmer pauses for pauseFactor times its duration. If it has failed, and nothing is written, it pauses for quietPause.
+	pauseFactor, quietPause = 4, 30 * time.Second
 )
 
 // A Trimmer empties the WAL beside a running server. SQLite reuses the WAL only in a moment without readers, and never shrinks its file.
@@ -27,16 +26,41 @@ type Trimmer struct {
 	// Folder of the database.
 	Folder string
 
-	// awaited is the length of the WAL at an earlier call. When the database has these pages, the readers of that time have ended.
-	awaited int
-	paused  time.Time
+	// earlierPages is the length of the WAL at an earlier call. When the database has these pages, the readers of that time have ended.
+	earlierPages int
+	last         attempt
 }
 
-// Trim the WAL if it is large. Call it several times a second. Requests wait meanwhile, as they wait for each write without WAL mode.
-// While a long reader like a backup needs the WAL, Trim does nothing.
+// An attempt to empty the WAL.
+type attempt struct {
+	ended time.Time
+	took  time.Duration
+	// left is the number of pages afterwards.
+	left int
+}
+
+// patienceAfter an attempt, for a WAL with some pages. It is zero if the next attempt is not due yet.
+// Only a WAL that keeps growing is worth more than the usual patience.
+func patienceAfter(last attempt, pages int, now time.Time) time.Duration {
+	pause, most := pauseFactor*last.took, usualPatience
+	switch {
+	case pages == last.left && last.took >= usualPatience:
+		pause = quietPause
+	case pages > max(last.left, largePages):
+		most = mostPatience
+	}
+	if now.Sub(last.ended) < pause {
+		return 0
+	}
+	byLength := usualPatience * time.Duration(min(pages, largePages)) / largePages
+	return min(max(leastPatience, byLength, 2*last.took), most)
+}
+
+// Trim the WAL if it is large. Call it several times a second. New requests wait meanwhile, as they wait for each write without WAL mode.
+// While a long reader like a backup keeps the writes in the WAL, Trim does nothing.
 func (t *Trimmer) Trim(ctx context.Context) (err error) {
-	if file, err := os.Stat(filepath.Join(t.Folder, Database+"-wal")); err != nil || file.Size() <= LargeWAL || time.Now().Before(t.paused) {
-		t.awaited = 0
+	if file, err := os.Stat(filepath.Join(t.Folder, Database+"-wal")); err != nil || file.Size() <= LargeWAL {
+		t.earlierPages = 0
 		return nil
 	}
 	r, err := OpenRunning(ctx, t.Folder)
@@ -45,10 +69,14 @@ func (t *Trimmer) Trim(ctx context.Context) (err error) {
 	}
 	defer func() { err = errors.Join(err, r.Close()) }()
 	pages, ended, err := t.earlierReadersEnded(ctx, r)
-	if err == nil && ended {
-		began := time.Now()
-		err = r.emptyWAL(ctx, began.Add(min(max(time.Duration(pages)*patiencePerPage, leastPatience), mostPatience)))
-		t.awaited, t.paused = 0, time.Now().Add(trimPause*time.Since(began))
+	if began := time.Now(); err == nil && ended {
+		if patience := patienceAfter(t.last, pages, began); patience > 0 {
+			if err = r.emptyWAL(ctx, began.Add(patience)); err == nil {
+				pages = 0
+			}
+			t.last = attempt{ended: time.Now(), took: time.Since(began), left: pages}
+		}
+		t.earlierPages = pages
 	}
 	if IsBusy(err) {
 		return nil
@@ -64,13 +92,17 @@ func (t *Trimmer) earlierReadersEnded(ctx context.Context, r *Running) (pages in
 	switch {
 	case err != nil, pages < 0: // SQLite says -1 if it cannot count them now.
 		return 0, false, err
-	case t.awaited == 0:
-		t.awaited = max(pages, 1)
+	case t.earlierPages == 0:
+		t.earlierPages = max(pages, 1)
 		return pages, false, nil
-	case pages >= t.awaited && copied < t.awaited: // The server makes checkpoints only after its own writes.
-		_, copied, err = r.checkpoint(ctx, CheckpointPassive)
+	case pages < t.earlierPages, copied >= t.earlierPages:
+		return pages, true, nil
+	case pages == t.earlierPages && pages-copied < restartPages:
+		// The writes have stopped. After a complete checkpoint, all readers would share the first mark, which drain cannot close to them.
+		return pages, true, nil
 	}
-	return pages, pages < t.awaited || copied >= t.awaited, err
+	_, copied, err = r.checkpoint(ctx, CheckpointPassive) // The server makes checkpoints only after its own writes.
+	return pages, copied >= t.earlierPages, err
 }
 
 // emptyWAL in a moment without transactions. Its write lock would fail a transaction that has read and then writes.
@@ -93,19 +125,24 @@ func (r *Running) emptyWAL(ctx context.Context, deadline time.Time) error {
 // truncateDrained hands the marks of drain over to SQLite, each just before SQLite needs it.
 func (r *Running) truncateDrained(ctx context.Context) (err error) {
 	defer func() { err = errors.Join(err, r.admit()) }()
-	hanging := time.AfterFunc(longestLockout, func() { _ = r.admit() })
-	defer hanging.Stop()
+	onHangingDisk := time.AfterFunc(longestLockout, func() { _ = r.admit() })
+	defer onHangingDisk.Stop()
 	if err := r.lock(lockOpenFile, unix.F_UNLCK, firstMark, firstMark); err != nil {
 		return err
 	}
 	pages, copied, err := r.checkpoint(ctx, CheckpointPassive)
-	switch {
-	case err != nil:
+	if err != nil {
 		return err
-	case pages < 0, copied < pages, r.lock(lockOpenFile, unix.F_WRLCK, firstMark, firstMark) != nil, !hanging.Stop():
+	}
+	if pages < 0 || copied < pages { // The server makes a checkpoint itself.
+		return errCheckpoint
+	}
+	if err := r.lock(lockOpenFile, unix.F_WRLCK, firstMark, firstMark); err != nil {
+		return errors.Join(errReaders, err)
+	}
+	if stillDrained := onHangingDisk.Reset(longestLockout); !stillDrained {
 		return errReaders
 	}
-	defer time.AfterFunc(longestLockout, func() { _ = r.admit() }).Stop()
 	if err := r.lock(lockOpenFile, unix.F_UNLCK, firstMark+1, lastMark); err != nil {
 		return err
 	}

@@ -51,6 +51,7 @@ func refreshFiles(ctx context.Context, r *run) {
 				if ids, ok := s.search(ctx, collection, question, map[string]any{"public": true}, ownText); ok && len(ids) != 5 {
 					s.wrongf("the search %q found %d records instead of 5", question, len(ids))
 				}
+				r.note(func(result *Result) { result.FileSearches++ })
 				time.Sleep(r.Pace / 5)
 			}
 		})

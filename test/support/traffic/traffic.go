@@ -52,7 +52,8 @@ type Plan struct {
 
 // A Result has all that the applications have seen.
 type Result struct {
-	Requests int
+	// Requests are all that were sent, and FileSearches those that overlap with a refresh.
+	Requests, FileSearches int
 	// Failures are the errors of requests, with their tenant and their operation.
 	Failures []string
 	// Wrong are the answers that contradict the acknowledged writes.
