@@ -33,6 +33,8 @@ func NewForFrontend(frontend *url.URL, tokens *Tokens, observers ...func(Request
 }
 
 // lookUp reports the owner that the answer names, not the one that the request expects.
+//
+//nolint:gosec // The host is the frontend, and each part of the path is escaped.
 func lookUp(ctx context.Context, client *http.Client, address string, found func(id, tenant, database string)) error {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 	if err != nil {

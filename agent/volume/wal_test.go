@@ -46,13 +46,14 @@ func (n *nightly) keepReading() (stop func() error) {
 	for i := range 100 {
 		conditions = append(conditions, map[string]string{"$regex": fmt.Sprintf("x.%d", i)})
 	}
-	reading, end := context.WithCancel(n.t.Context())
+	ctx := n.t.Context()
+	reading, end := context.WithCancel(ctx)
 	var clients sync.WaitGroup
 	failures := make([]error, 5)
 	for i := range failures {
 		clients.Go(func() {
 			for reading.Err() == nil && failures[i] == nil {
-				_, failures[i] = n.chroma.Get(n.t.Context(), collection.ID, client.Selection{WhereDocument: map[string]any{"$or": conditions}})
+				_, failures[i] = n.chroma.Get(ctx, collection.ID, client.Selection{WhereDocument: map[string]any{"$or": conditions}})
 			}
 		})
 	}

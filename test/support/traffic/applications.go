@@ -86,9 +86,10 @@ func rememberChats(ctx context.Context, r *run) {
 			s, random, memories := r.connect(Memory), rand.New(rand.NewPCG(r.Seed, uint64(10+user))), map[string]string{}
 			defer s.close()
 			own := map[string]any{"user_id": fmt.Sprint("user-", user)}
+			textOf := func(id string) (string, bool) { text, has := memories[id]; return text, has }
 			r.repeat(ctx, 1, func(round int) {
 				message := fmt.Sprintf("message %d of user %d", round, user)
-				s.search(ctx, collection, message, own, func(id string) (string, bool) { text, has := memories[id]; return text, has })
+				s.search(ctx, collection, message, own, textOf)
 				ids, choice := slices.Sorted(maps.Keys(memories)), random.IntN(4)
 				if len(ids) < 5 || choice < 2 && len(ids) < mostMemories {
 					memories[message] = message

@@ -58,7 +58,7 @@ func (s session) search(
 			want += math.Pow(float64(value-vector[j]), 2)
 		}
 		if got := float64(*found.Distances[0][i]); !exists || math.Abs(got-want) > 1e-3*want {
-			s.wrongf("the search %q found %s, which exists: %t, at the distance %v instead of %v", question, id, exists, got, want)
+			s.wrongf("the search %q found %s (exists: %t) at the distance %v, not %v", question, id, exists, got, want)
 		}
 	}
 	return found.IDs[0], true
