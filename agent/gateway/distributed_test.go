@@ -81,7 +81,7 @@ func TestComponentErrors(t *testing.T) {
 
 func TestUncheckedWriteCountsAsFull(t *testing.T) {
 	t.Parallel()
-	h := &holder{distributed: true, server: &presence{}, requests: share.NewPool(1), preflights: share.NewPool(1)} // It has no memory for bodies.
+	h := &holder{distributed: true, server: &presence{}, requests: share.NewPool(1), anonymous: share.NewPool(1)} // It has no memory for bodies.
 	h.metrics = newMetrics(h)
 	request := httptest.NewRequestWithContext(t.Context(), http.MethodPost, collection+"/add", strings.NewReader("{}"))
 	if _, err := h.RoundTrip(request); !errors.Is(err, errFull) { //nolint:bodyclose // A refusal has no response.

@@ -21,8 +21,8 @@ import (
 const (
 	// MostHeld requests.
 	MostHeld = 1000
-	// mostPreflights that are held too. They have no token, and must not take the place of a request with one.
-	mostPreflights = 200
+	// mostAnonymous preflights and heartbeats are held too. They have no token, and must not take the place of a request with one.
+	mostAnonymous = 200
 	// MostBytes of the bodies that are in memory. A body that does not fit is passed on, but cannot be held.
 	MostBytes = 96 << 20
 	// ReservedBytes of these are for small bodies.
@@ -91,7 +91,7 @@ func New(ctx context.Context, options Options) *Gateway {
 	h := &holder{
 		transport: transport, server: server, timeout: options.HoldTimeout, distributed: options.Distributed,
 		origins:  cors.New(access.HeartbeatOf(options.Server), unlessAway{server, requests}, options.Origins...),
-		requests: share.NewPool(MostHeld), preflights: share.NewPool(mostPreflights), sending: make(chan struct{}, mostToServer),
+		requests: share.NewPool(MostHeld), anonymous: share.NewPool(mostAnonymous), sending: share.NewQueue(mostToServer),
 		bytes: buffer.Budget{Most: MostBytes, Largest: largestBody, Reserved: ReservedBytes},
 	}
 	h.collections.Backlog = options.Backlog

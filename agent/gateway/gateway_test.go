@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -238,7 +239,7 @@ func TestWithoutServer(t *testing.T) {
 		"Write":     {"valid", "POST", collection + "/add", timeout},
 		"Deletion":  {"valid", "DELETE", collection, timeout},
 		"Heartbeat": {"valid", "GET", access.Heartbeat, timeout},
-		"Probe":     {"", "GET", access.Heartbeat, unavailable("The Chroma server is away or busy. The gateway holds only requests with a token.")},
+		"Probe":     {"", "GET", access.Heartbeat, unavailable("The Chroma server is away. The gateway holds only requests with a token.")},
 		"WrongToken": {
 			"wrong", "GET", collection,
 			answer{Status: 401, Message: "This Chroma needs a valid token, and the token of the request is unknown or revoked. A new token can take some minutes to work."},
@@ -395,6 +396,40 @@ func TestBusyServerHoldsRequests(t *testing.T) {
 	want := answer{Status: 503, RetryAfter: "5", Message: "The Chroma server is busy: this request has waited behind others for 300ms. The request changed nothing. Try again later."}
 	if diff := cmp.Diff(want, s.send(t.Context(), "valid", "GET", collection, nil)); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
+	}
+}
+
+// TestBusyClientDelaysNoOther lets the server finish one request at a time, while one client has many more than the gateway sends.
+func TestBusyClientDelaysNoOther(t *testing.T) {
+	const waiting = 20
+	arrived, finish := make(chan string, mostToServer+waiting+2), make(chan bool)
+	busy := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, request *http.Request) {
+		if token := request.Header.Values("X-Chroma-Token"); token != nil { // The gateway's own probes have no such header.
+			arrived <- token[0]
+			<-finish
+		}
+	}))
+	defer busy.Close()
+	defer close(finish)
+	s := start(t, busy.Listener.Addr().String(), time.Minute)
+	s.await("chroma_gateway_server_up 1")
+	for range mostToServer + waiting {
+		go s.send(t.Context(), "valid", "GET", collection, nil)
+	}
+	for range mostToServer {
+		<-arrived
+	}
+	s.await(fmt.Sprint("chroma_gateway_held_requests ", waiting))
+	var got []string
+	for token, path := range map[string]string{"reader": collection, "no token": access.Heartbeat} {
+		go s.send(t.Context(), token, "GET", path, nil)
+		s.await(fmt.Sprint("chroma_gateway_held_requests ", waiting+1))
+		finish <- true
+		got = append(got, <-arrived)
+		s.await(fmt.Sprint("chroma_gateway_held_requests ", waiting))
+	}
+	if diff := cmp.Diff([]string{"no token", "reader"}, slices.Sorted(slices.Values(got))); diff != "" {
+		t.Errorf("the next requests: -want, +got:\n%s", diff)
 	}
 }
 

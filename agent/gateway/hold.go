@@ -44,11 +44,12 @@ type holder struct {
 	distributed bool
 	collections intake.Collections
 	origins     *cors.Origins
-	// requests that are held, and the bytes of all bodies in memory.
-	requests, preflights *share.Pool
-	bytes                buffer.Budget
-	// sending has an element for each request that waits for the first line of its response.
-	sending chan struct{}
+	// requests that are held, with a token and without one.
+	requests, anonymous *share.Pool
+	// bytes of all bodies in memory.
+	bytes buffer.Budget
+	// sending lets a request run until the first line of its response.
+	sending *share.Queue
 	metrics metrics
 }
 
@@ -74,12 +75,15 @@ func (h *holder) RoundTrip(request *http.Request) (response *http.Response, err 
 // deliver a request as soon as the server is there.
 func (h *holder) deliver(e *exchange) (*http.Response, error) {
 	for lost := 0; ; time.Sleep(untilNextAttempt) {
-		if err := h.hold(e); err != nil {
+		client, _ := access.ClientOf(e.request.Context())
+		turn := h.sending.Join(client)
+		if err := h.hold(e, turn); err != nil {
+			turn.End()
 			return nil, err
 		}
 		e.server = h.server.current() //nolint:fatcontext // It is replaced, not nested.
 		response, result, err := e.send(h.transport)
-		<-h.sending
+		turn.End()
 		switch {
 		case result == answered && h.distributed && lacksComponent(e, response):
 			_ = response.Body.Close()
@@ -109,11 +113,11 @@ func (h *holder) deliver(e *exchange) (*http.Response, error) {
 	}
 }
 
-// hold a request while the server is away or has enough to do. Without an error, the request has an element in sending.
-func (h *holder) hold(e *exchange) error {
+// hold a request until the server is there, and its turn has come.
+func (h *holder) hold(e *exchange, turn *share.Turn) error {
 	if h.server.away() == nil {
 		select {
-		case h.sending <- struct{}{}:
+		case <-turn.Started():
 			return nil
 		default:
 		}
@@ -127,16 +131,15 @@ func (h *holder) hold(e *exchange) error {
 	}
 	defer release()
 	for timeout := time.After(h.timeout - time.Since(e.arrived)); ctx.Err() == nil; {
-		back, turn, late := h.server.away(), h.sending, errBusy
+		back, started, late := h.server.away(), turn.Started(), errBusy
 		if back != nil {
-			turn, late = nil, errAway
+			started, late = nil, errAway
 		}
 		select {
-		case turn <- struct{}{}:
+		case <-started:
 			if h.server.away() == nil && ctx.Err() == nil {
 				return nil
 			}
-			<-h.sending
 		case <-back:
 		case <-timeout:
 			return late
@@ -153,9 +156,10 @@ func (h *holder) takePlace(e *exchange) (_ context.Context, release func(), _ er
 	switch {
 	case isPreflight && h.origins.Allowed(e.request):
 		return nil, nil, errNotHeld // Origins.Complete turns this error into 200, and the request that follows is held.
-	case isPreflight:
-		pool = h.preflights
-	case !authenticated:
+	case authenticated:
+	case isPreflight, h.server.away() == nil: // A heartbeat says at once that the server is away, but not that others keep it busy.
+		pool = h.anonymous
+	default:
 		return nil, nil, errNotHeld
 	}
 	ctx, end := context.WithCancelCause(e.request.Context())

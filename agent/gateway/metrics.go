@@ -44,7 +44,7 @@ func newMetrics(of *holder) metrics {
 		return prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: name, Help: help}, func() float64 { return float64(value()) })
 	}
 	m.registry.MustRegister(m.waits, m.lostWrites,
-		gauge("chroma_gateway_held_requests", "Requests that wait for the server.", func() int64 { return of.requests.Taken() + of.preflights.Taken() }),
+		gauge("chroma_gateway_held_requests", "Requests that wait for the server.", func() int64 { return of.requests.Taken() + of.anonymous.Taken() }),
 		gauge("chroma_gateway_held_bytes", "Size of the bodies in memory, also of requests that the server is answering.", of.bytes.Used),
 		gauge("chroma_gateway_server_up", "Whether the server answered the last probe.", func() int64 {
 			if of.server.up.Load() {

@@ -49,7 +49,7 @@ func (h *holder) explain(err error) (status int, message string) {
 		return http.StatusServiceUnavailable, fmt.Sprintf("The gateway must keep this body until the Chroma server takes it, but has no room for it. "+
 			"It holds %d MiB in all, and no body above %d MiB.", MostBytes>>20, largestBody>>20) + notSent
 	case errors.Is(err, errNotHeld):
-		return http.StatusServiceUnavailable, "The Chroma server is away or busy. The gateway holds only requests with a token."
+		return http.StatusServiceUnavailable, "The Chroma server is away. The gateway holds only requests with a token."
 	case errors.Is(err, errLostWrite):
 		return http.StatusBadGateway,
 			"The Chroma server may have got this write, but did not answer. Check whether it took effect before you send it again."

@@ -88,7 +88,7 @@ func (f *filters) judge(path []step) {
 	case f.chain > longestChain:
 		f.found = cmp.Or[error](f.found, Error(fmt.Sprintf(
 			"%s chains %d conditions with $and or $or, which Chroma cannot run, and which could crash the server. %s"+
-				`To use more than 900 conditions, nest them in groups of 100: {"$or": [{"$or": [...]}, {"$or": [...]}]}.`,
+				`To use 900 to 5000 conditions, nest them in groups of 100: {"$or": [{"$or": [...]}, {"$or": [...]}]}.`,
 			field, f.chain, useIn)))
 	}
 }

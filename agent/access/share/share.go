@@ -1,5 +1,5 @@
 // Package share divides a limited number of places among clients, so that no client can keep the others out. A place
-// is a connection, a stream of HTTP/2, or a request that the gateway holds.
+// is a connection, a stream of HTTP/2, or a request that the gateway holds or sends.
 package share
 
 import (
