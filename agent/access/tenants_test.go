@@ -58,9 +58,8 @@ func newShared(t *testing.T, version string) *shared {
 	}
 	forward := httputil.NewSingleHostReverseProxy(target)
 	forward.ErrorLog = log.New(io.Discard, "", 0) // Chroma panics at a CRN.
-	forward.ModifyResponse = func(response *http.Response) error { response.Header.Set(fromServer, "true"); return nil }
 	between := httptest.NewServer(http.HandlerFunc(func(response http.ResponseWriter, request *http.Request) {
-		response.Header().Set(fromServer, "true") // For a failure. After 100 Continue, the proxy clears the headers.
+		response.Header().Set(fromServer, "true")
 		forward.ServeHTTP(response, request)
 	}))
 	t.Cleanup(between.Close)

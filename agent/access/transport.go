@@ -12,6 +12,7 @@ import (
 	"net/url"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/access/harm"
@@ -74,6 +75,7 @@ type Dialer interface {
 // it reads the body only when the server asks for it. So the sender knows that a stopping server has not got a write.
 func NewTransport(dialer Dialer) *http.Transport {
 	transport := &http.Transport{MaxIdleConnsPerHost: 256, DisableCompression: true, ExpectContinueTimeout: time.Minute}
+	transport.WriteBufferSize = 16 << 10 // A search with 768 dimensions then takes one system call.
 	transport.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
 		return newServerConnection(dialer.DialContext(ctx, network, address))
 	}
@@ -106,7 +108,7 @@ func newServerConnection(dialed net.Conn, err error) (net.Conn, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", errNotConnected, err)
 	}
-	return serverConnection{Conn: dialed, closed: newSignal()}, nil
+	return &serverConnection{Conn: dialed, closed: newSignal()}, nil
 }
 
 // A serverConnection reports a failed write only after the response was read. Chroma answers a request that is too large, and closes the
@@ -115,9 +117,23 @@ type serverConnection struct {
 	net.Conn
 
 	closed signal
+	// watched says that NoticingEnds has a request on the connection. awaitsAnswer is true from its write until the first bytes of the server.
+	watched, awaitsAnswer, endedAfterReading atomic.Bool
 }
 
-func (c serverConnection) Write(part []byte) (int, error) {
+func (c *serverConnection) Read(part []byte) (int, error) {
+	n, err := c.Conn.Read(part)
+	if n > 0 {
+		c.watched.Store(false)
+	}
+	if c.awaitsAnswer.Swap(false) && n == 0 && err == io.EOF {
+		c.endedAfterReading.Store(hasReadAll(c.Conn, c.closed.done))
+	}
+	return n, err //nolint:wrapcheck // It is the error of the connection.
+}
+
+func (c *serverConnection) Write(part []byte) (int, error) {
+	c.awaitsAnswer.Store(c.watched.Load())
 	n, err := c.Conn.Write(part)
 	if err != nil {
 		<-c.closed.done
@@ -125,7 +141,7 @@ func (c serverConnection) Write(part []byte) (int, error) {
 	return n, err
 }
 
-func (c serverConnection) Close() error {
+func (c *serverConnection) Close() error {
 	c.closed.send()
 	return c.Conn.Close() //nolint:wrapcheck // It is the error of the connection.
 }

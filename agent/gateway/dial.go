@@ -44,38 +44,38 @@ func (d *dialer) DialContext(ctx context.Context, network, address string) (net.
 		return dialed, err //nolint:wrapcheck // The transport wraps it.
 	}
 	d.last.Store(socket.RemoteAddr().String())
-	watched := &watchedConnection{Conn: socket}
-	go watched.watch(socket)
+	watched := &watchedConnection{TCPConn: socket}
+	go watched.watch()
 	return watched, nil
 }
 
 // A watchedConnection ends when the node of the server is silent. A short TCP_USER_TIMEOUT would also end the
 // connection to a server that is too busy to read a large body.
 type watchedConnection struct {
-	net.Conn
+	*net.TCPConn
 
 	silent atomic.Bool
 }
 
 func (c *watchedConnection) Read(part []byte) (int, error) {
-	n, err := c.Conn.Read(part)
+	n, err := c.TCPConn.Read(part)
 	if err != nil && c.silent.Load() {
 		err = errSilent
 	}
 	return n, err
 }
 
-// watch a socket until it is closed.
-func (c *watchedConnection) watch(socket *net.TCPConn) {
+// watch the socket until it is closed.
+func (c *watchedConnection) watch() {
 	for range time.Tick(time.Second) {
-		switch silent, err := isSilent(socket); {
+		switch silent, err := isSilent(c); {
 		case err != nil:
 			return
 		case silent:
 			c.silent.Store(true)
 			// Otherwise the kernel would deliver the rest of a write when the network returns, after the client's 502.
-			_ = socket.SetLinger(0)
-			_ = socket.Close()
+			_ = c.SetLinger(0)
+			_ = c.Close()
 		}
 	}
 }
