@@ -37,7 +37,7 @@ func (d decision) planDeployment() deploymentPlan {
 	}
 	wanted := &Deployment{
 		Name: g.Name, Namespace: g.Namespace, Spec: *g.Spec, Server: d.server.Spec, Access: g.Access, Agent: g.Agent,
-		Security: g.Security, Distributed: g.Distributed, Backlog: g.Backlog, Origins: g.Origins,
+		Security: g.Security, Distributed: g.Distributed, Backlog: g.Backlog,
 	}
 	wanted.Agent.Image = workload.AgentImage(g.Agent, d.Names)
 	if g.Agent.Disabled || wanted.Agent.Image == "" {

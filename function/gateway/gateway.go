@@ -43,8 +43,6 @@ type Gateway struct {
 	Distributed bool
 	// Backlog is how many bytes of large records each Pod lets wait for the compactor. Zero: no limit.
 	Backlog int
-	// Origins that the server allows in browsers.
-	Origins []string
 	// Spec is nil if the user wants no gateway.
 	Spec *chroma.Gateway
 	// Access is what the running server checks. Nil: it is open to everyone.

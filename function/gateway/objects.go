@@ -50,7 +50,7 @@ func podSelector(name string) *applymetav1.LabelSelectorApplyConfiguration {
 type Deployment struct {
 	Name, Namespace string
 	Spec            chroma.Gateway
-	// Server says where the Pods run, and with which ServiceAccount and pull Secrets.
+	// Server says where the Pods run, with which ServiceAccount and pull Secrets, and which origins are allowed.
 	Server chroma.ChromaSpec
 	// Access of the server. Nil: it is open to everyone.
 	Access   *chroma.Access
@@ -60,8 +60,6 @@ type Deployment struct {
 	Distributed bool
 	// Backlog is how many bytes of large records each Pod lets wait for the compactor. Zero: no limit.
 	Backlog int
-	// Origins that the server allows in browsers.
-	Origins []string
 	// ignoresZones keeps the template of an earlier release.
 	ignoresZones bool
 }
@@ -123,8 +121,8 @@ func (d Deployment) Template() *applycorev1.PodTemplateSpecApplyConfiguration {
 		Tokens: folders.Tokens, LimitedTokens: folders.LimitedTokens, Certificate: folders.Certificate,
 	})...)
 	workload.LimitBacklog(container, d.Backlog)
-	if len(d.Origins) > 0 {
-		container.WithEnv(originsVariable(d.Origins))
+	if config := d.Server.Config; config != nil && len(config.CORSAllowOrigins) > 0 {
+		container.WithEnv(originsVariable(config.CORSAllowOrigins))
 	}
 	metadata := d.Spec.PodMetadata.OrEmpty()
 	return applycorev1.PodTemplateSpec().

@@ -90,9 +90,6 @@ func observe(request reconcile.Request) (world, error) {
 		Agent:     with.Agent,
 		Security:  with.Security,
 	}
-	if spec.Config != nil {
-		w.gateway.Origins = spec.Config.CORSAllowOrigins
-	}
 	w.backups = backup.Backups{
 		Name: name, Namespace: namespace, UID: w.Owner.UID, Created: w.chroma.CreationTimestamp, Spec: spec.Backup,
 		Security: with.Security, AfterReplacement: w.memory.restore.Status.AwaitsBackup(),
