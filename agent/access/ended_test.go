@@ -13,6 +13,7 @@ import (
 
 // TestOnlyReadRequestEndsServer has a server that ends its connection in the ways that Chroma does.
 func TestOnlyReadRequestEndsServer(t *testing.T) {
+	t.Parallel()
 	crash := func(connection *net.TCPConn) {
 		if request, err := http.ReadRequest(bufio.NewReader(connection)); err == nil {
 			io.Copy(io.Discard, request.Body)

@@ -126,7 +126,7 @@ func (c *serverConnection) Read(part []byte) (int, error) {
 	if n > 0 {
 		c.watched.Store(false)
 	}
-	if c.awaitsAnswer.Swap(false) && n == 0 && err == io.EOF {
+	if c.awaitsAnswer.Swap(false) && n == 0 && errors.Is(err, io.EOF) {
 		c.endedAfterReading.Store(hasReadAll(c.Conn, c.closed.done))
 	}
 	return n, err //nolint:wrapcheck // It is the error of the connection.
