@@ -138,7 +138,7 @@ func TestExplainPrintsNoInternals(t *testing.T) {
 
 func TestExplainKnowsNamesInDocs(t *testing.T) {
 	// These look like reasons: kinds, values of fields, names in code, and errors of Chroma.
-	other := regexp.MustCompile(`^(Test|Benchmark|ReadWrite)|(Client|Config|Name|(Forbidden|RateLimit|SizeExceeded)Error)$|^(VectorStore|LargeCollection|DaemonSet|StatefulSet|StorageClass|NodePort|LoadBalancer|` +
+	other := regexp.MustCompile(`^(Test|Benchmark|ReadWrite)|(Client|Config|Name|DocumentStore|(Connection|Forbidden|RateLimit|SizeExceeded)Error)$|^(VectorStore|LargeCollection|DaemonSet|StatefulSet|StorageClass|NodePort|LoadBalancer|` +
 		`GitOps|CompositeResourceDefinition|Vald(Operator)?Releases?|MemberLists?|IfNotPresent|CrossNamespacePodAffinity|OwnerReferencesPermissionEnforcement|RoleLedger|ColumnNotFound|NotFound)$`)
 	names := regexp.MustCompile("(?m)(?:`|^#+ |alert: )([A-Z]+[a-z]+(?:[A-Z][a-z]+)+)(?:`|$)")
 	pages, err := filepath.Glob(docs + "/../*/*.md")
