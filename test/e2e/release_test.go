@@ -43,6 +43,8 @@ func TestUpgradeFromRelease(t *testing.T) {
 		s.createDistributed()
 		s.createValds()
 		if len(recording) > 0 {
+			// The status follows the Pods a moment later.
+			s.waitConditionOf(kindValdOperatorRelease, "search", "ServerReady", "True", "ValdServing")
 			s.record(filepath.Join(recordings(), name))
 		}
 

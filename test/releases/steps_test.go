@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -27,11 +28,10 @@ func TestStepsRestoreWhole(t *testing.T) { //nolint:tparallel // Its servers nee
 				t.Parallel()
 				now := agentOf(t, current(t), program.Restic(t))
 				stored, then := stepsOf(t, release, version)
-				for choice, want := range map[string]contents{
-					"--snapshot=latest": then.Volume, "--at=" + then.Earlier.Second: then.Earlier.Contents,
-				} {
-					wantRestored(t, now, stored.repository(), then.Version, want, "--of=apps/demo", choice)
-				}
+				wantRestored(t, now, stored.repository(), then.Version, then.Volume, "--of=apps/demo", "--snapshot=latest")
+				// The step that ends the second can have a later deletion. The restore undoes it, and puts those records last.
+				earlier := restoredContents(t, now, stored.repository(), then.Version, "--of=apps/demo", "--at="+then.Earlier.Second)
+				wantSame(t, then.Earlier.Contents.sortedByID(), earlier.sortedByID())
 				got, err := now.snapshots(t.Context(), stored.repository(), "apps/demo")
 				must(t, err)
 				if diff := cmp.Diff(then.Listed["demo"], got); diff != "" {
@@ -40,6 +40,23 @@ func TestStepsRestoreWhole(t *testing.T) { //nolint:tparallel // Its servers nee
 			})
 		}
 	}
+}
+
+func (c contents) sortedByID() contents {
+	all := contents{}
+	for name, one := range c {
+		var sorted client.Records
+		for _, id := range slices.Sorted(slices.Values(one.Records.IDs)) {
+			i := slices.Index(one.Records.IDs, id)
+			sorted.IDs = append(sorted.IDs, id)
+			sorted.Embeddings = append(sorted.Embeddings, one.Records.Embeddings[i])
+			sorted.Documents = append(sorted.Documents, one.Records.Documents[i])
+			sorted.Metadatas = append(sorted.Metadatas, one.Records.Metadatas[i])
+		}
+		one.Records, one.Matches = sorted, slices.Sorted(slices.Values(one.Matches))
+		all[name] = one
+	}
+	return all
 }
 
 // After an upgrade, the current agent adds its steps to those of the release, without a new full backup.
