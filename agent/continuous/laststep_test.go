@@ -14,6 +14,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/function-chroma/function-chroma/internal/catalog"
 	"github.com/function-chroma/function-chroma/internal/report"
 )
 
@@ -207,4 +208,23 @@ func TestLastStepIsReportedWhileServerIsAway(t *testing.T) {
 			w.wantCalls(t, "publish", want...)
 		})
 	}
+}
+
+// A restore chooses the newest full backup, so a last step that continues an older one would be lost.
+func TestLastStepFollowsNewestFullBackup(t *testing.T) {
+	withShipper(t, func(t *testing.T, w *world) {
+		w.startServer()
+		w.runUntil(2 * time.Second)
+		all := func() catalog.Catalog { return catalog.New(catalog.Listing{Snapshots: w.stored}) }
+		draft := all().Draft(catalog.Request{Of: demo}, catalog.Contents{Lineage: testLineage}, time.Now())
+		newest := w.add(draft.Snapshot())
+		w.writing, w.backedUp = true, time.Now()
+		w.stopServer(time.Second)
+		w.runUntil(2 * time.Minute)
+		restored, _ := all().ToContinue(demo, testLineage)
+		got := []any{restored.Full().ID, restored.Steps != nil, w.events.LastStep.Saved}
+		if diff := cmp.Diff([]any{newest, true, true}, got); diff != "" {
+			t.Errorf("the full backup, whether it has steps, and whether the last step is saved: -want, +got:\n%s", diff)
+		}
+	})
 }

@@ -30,6 +30,8 @@ type world struct {
 	began time.Time
 	// writing gives the server a new write for each step.
 	writing bool
+	// backedUp is when the agent has last heard of a full backup that the shipper did not start.
+	backedUp time.Time
 	// refusal of each step by the server.
 	refusal *refusal
 	// The errors are those of restic. A silent store never answers an upload.
@@ -124,7 +126,7 @@ func (w *world) post(_ context.Context, path string, value any) (io.ReadCloser, 
 	case w.refusal != nil:
 		return io.NopCloser(answer), to.json(kindRefusal, w.refusal)
 	}
-	err := to.json(kindHeader, header{Version: Version, Previous: from.Checksum, Time: time.Now()})
+	err := to.json(kindHeader, header{Version: Version, Previous: from.Checksum, Time: time.Now(), BackedUp: w.backedUp})
 	if w.writing {
 		err = errors.Join(err, to.json(kindPosition, position{Collection: "c", Entry: time.Now().Unix()}))
 	}

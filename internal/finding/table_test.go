@@ -82,18 +82,23 @@ func reasonsIn(t *testing.T, path string) []Reason {
 // TestReasonsAreConstants keeps reasons out of the code that the table does not know.
 func TestReasonsAreConstants(t *testing.T) {
 	literal := regexp.MustCompile(`(\bReason:\s*|\bReason\(|\bfinding\.New\()"\w`)
-	err := filepath.WalkDir("..", func(path string, _ fs.DirEntry, err error) error {
+	read := 0
+	visit := func(path string, _ fs.DirEntry, err error) error {
 		// The simulator plays Crossplane and Kubernetes, which have reasons of their own.
 		if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") || strings.Contains(path, "simulator") {
 			return err
 		}
+		read++
 		text, err := os.ReadFile(path)
 		for _, found := range literal.FindAllString(string(text), -1) {
 			t.Errorf("%s: a reason is written as text: %s", path, found)
 		}
 		return err
-	})
-	if err != nil {
-		t.Fatal(err)
+	}
+	for _, program := range []string{"agent", "function", "internal", "package", "plugin"} {
+		read = 0
+		if err := filepath.WalkDir(filepath.Join("..", "..", program), visit); err != nil || read == 0 {
+			t.Errorf("cannot read the source in %s: %v", program, err)
+		}
 	}
 }

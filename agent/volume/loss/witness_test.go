@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestOnlyAnotherFileIsLoss(t *testing.T) {
@@ -37,5 +38,31 @@ func TestOnlyAnotherFileIsLoss(t *testing.T) {
 				t.Errorf("after a reboot of the Node: want a new beginning, got a loss or the error %v", err)
 			}
 		})
+	}
+}
+
+// ext4 gives a new file the inode of the one that was just deleted. No file system does so on request, so the test
+// changes what the Pod remembers.
+func TestReusedInodeIsLoss(t *testing.T) {
+	folder := t.TempDir()
+	if err := os.WriteFile(filepath.Join(folder, sqlite.Database), []byte("data"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	present, err := identify(folder)
+	if err != nil || present.Born <= 0 {
+		skip.CannotRunf(t, "needs a file system with birth times, got %+v and the error %v", present, err)
+	}
+	for name, tc := range map[string]struct {
+		born int64
+		want bool
+	}{
+		"SameFile":     {present.Born, false},
+		"EarlierFile":  {present.Born - 1, true},
+		"UnknownBirth": {0, false},
+	} {
+		witness := Witness{folder: folder, original: identity{Inode: present.Inode, Born: tc.born}}
+		if got := witness.SeesLoss(); got != tc.want {
+			t.Errorf("%s: SeesLoss(): want %t, got %t", name, tc.want, got)
+		}
 	}
 }
