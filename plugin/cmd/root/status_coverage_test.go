@@ -19,8 +19,16 @@ func unseen() map[finding.Reason]string {
 		finding.Observing:                "the function returns it only in the first call of a reconciliation, and Crossplane ignores that response",
 		finding.ConfigPending:            "it lasts for one reconciliation, which reports another reason to wait",
 		finding.PodFailed:                "it lasts for one reconciliation, like Evicted, and the simulator has no other failure",
-		finding.Restoring:                "the simulator has no backups",
-		finding.RestoreFailed:            "the simulator has no backups",
+		finding.Restoring:                "the simulator restores at once",
+		finding.RestoreRunning:           "the simulator restores at once, and plugin/status tests the progress",
+		finding.RestoreIncomplete:        "it takes a restore through the API, which restore_into_test.go shows",
+		finding.RestoreRefused:           "it takes a restore through the API, and is tested in test/scenarios/backups",
+		finding.RestoreCancelled:         "it takes a restore through the API, like RestoreRefused",
+		finding.KeptData:                 "it is good news like StartedEmpty, and is tested in test/scenarios",
+		finding.BackupOverdue:            "it takes more than the hour of a scenario, and is tested in function/singlenode",
+		finding.BackupInvalid:            "the API server refuses such a spec, so it is tested in function/composition",
+		finding.BackupNeedsLocalVald:     "it takes a Vald with backups, which vald_backup_lint_test.go shows",
+		finding.BackupCannotReachVald:    "it takes a Vald with backups, like BackupNeedsLocalVald",
 		finding.AccessNeedsSecrets:       "the simulator mounts every volume",
 		finding.VolumeNotMounted:         "it takes the kubelet's events, which TestStatusOfUnmountedVolume adds",
 		finding.IPv6Unsupported:          "the simulator's Pods have no addresses, so it is tested in function/distributed",
@@ -38,6 +46,7 @@ func TestEveryReasonHasAScenario(t *testing.T) {
 	skip.Slow(t)
 	shown := []finding.ConditionType{
 		finding.ServerReady, finding.UpgradeBlocked, finding.WaitingClusterCreate, finding.WaitingCreateVrs, finding.ValdCompleted,
+		finding.BackupReady, finding.DataRestored, finding.DataIntact,
 	}
 	seen := map[finding.Reason]string{}
 	for _, name := range fixture.Names() {

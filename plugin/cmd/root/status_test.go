@@ -32,6 +32,9 @@ func TestStatusOfEveryState(t *testing.T) {
 			if server.Has("Deployment", "demo-gateway") {
 				most += 3 // Its Deployment, PodDisruptionBudget and Service.
 			}
+			if name == "backup-without-account" {
+				most++ // The ServiceAccount that the spec names.
+			}
 			// Each agent of a Vald is asked once, and all at the same time.
 			requests := slices.DeleteFunc(server.Requests(), func(request string) bool {
 				return strings.HasSuffix(request, "/portforward")
@@ -39,9 +42,17 @@ func TestStatusOfEveryState(t *testing.T) {
 			if len(requests) > most {
 				t.Errorf("status of this Chroma takes at most %d requests, and took %d:\n%s", most, len(requests), strings.Join(requests, "\n"))
 			}
-			fixture.Golden(t, "status/"+name+".table.txt", fixture.Run(t, server, "", "status", "-A").String())
 		})
 	}
+}
+
+func TestTableOfEveryState(t *testing.T) {
+	skip.Slow(t)
+	var tables strings.Builder
+	for _, name := range fixture.Names() {
+		fmt.Fprintf(&tables, "=== %s\n%s\n", name, fixture.Run(t, fixture.Serve(t, fixture.Load(t, name)...), "", "status", "-A"))
+	}
+	fixture.Golden(t, "status/tables.txt", tables.String())
 }
 
 func TestStatusWithEverything(t *testing.T) {
