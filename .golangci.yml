@@ -192,9 +192,9 @@ linters:
     - {linters: [lll], path: '^plugin/(change|factory|job|kubectl-chroma|live|manifest|render|simulator|status)/[^/]+$'}
     - {linters: [lll], path: '^plugin/terminal/[^/]+$'}
     - {linters: [lll], path: '^plugin/api/v1/[^/]+$'}
-    - {linters: [lll], path: '^plugin/cmd/(allow|backup|check|completion|copying|create|deletion|deprecated|explain)/[^/]+$'}
-    - {linters: [lll], path: '^plugin/cmd/(history|incident|install|lint|logs|portforward|report|restart)/[^/]+$'}
-    - {linters: [lll], path: '^plugin/cmd/(root|token|upgrade|volume)/[^/]+$'}
+    - {linters: [lll], path: '^plugin/cmd/(allow|backup|check|compact|completion|copying|create|deletion|deprecated|explain)/[^/]+$'}
+    - {linters: [lll], path: '^plugin/cmd/(history|incident|install|lint|logs|portforward|repair|report|restart|restore)/[^/]+$'}
+    - {linters: [lll], path: '^plugin/cmd/(root|token|uninstall|upgrade|volume)/[^/]+$'}
     - {linters: [lll], path: '^plugin/live/(target|valdprobe)/[^/]+$'}
     - {linters: [lll], path: '^plugin/manifest/pipeline/[^/]+$'}
     - {linters: [lll], path: '^plugin/preview/trace/[^/]+$'}

@@ -13,7 +13,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 
-	"github.com/function-chroma/function-chroma/plugin/cmd/backup"
 	"github.com/function-chroma/function-chroma/plugin/cmd/check"
 	"github.com/function-chroma/function-chroma/plugin/cmd/explain"
 	"github.com/function-chroma/function-chroma/plugin/cmd/history"
@@ -263,7 +262,7 @@ func (d *demo) plugin(ctx context.Context, line string) string {
 	}
 	plugin, f := factory.NewRoot(genericiooptions.IOStreams{In: strings.NewReader(""), Out: &printed, ErrOut: &printed}, os.Getenv, time.Now)
 	// The other commands would take half a minute to compile.
-	plugin.AddCommand(status.New(f), upgrade.New(f), explain.New(f), check.New(f), history.New(f), backup.NewRestore(f))
+	plugin.AddCommand(status.New(f), upgrade.New(f), explain.New(f), check.New(f), history.New(f), restore.New(f))
 	factory.Execute(ctx, plugin, args)
 	return printed.String()
 }

@@ -1,4 +1,4 @@
-// Package backup has the commands for backups and restores, and for the hibernation of single-node Chromas.
+// Package backup has the commands that create and list backups.
 package backup
 
 import (

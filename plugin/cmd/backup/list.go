@@ -135,7 +135,7 @@ func columns(whose backups.Owner, of *chroma.BackupStatus) []string {
 		has = fmt.Sprintf("%.8s with steps; %s", of.Continues, has)
 	}
 	times := "-"
-	if hasTimes(of) {
+	if backups.HasTimes(of) {
 		times = live.Timestamp(of.CoversFrom.Time) + " to " + live.Timestamp(of.CoversTo.Time)
 	}
 	return []string{fmt.Sprintf("%.8s", of.Snapshot), live.Timestamp(of.Time.Time), terminal.Dash(image), cmp.Or(string(of.Method), v1.BackupOfFiles), has, times}

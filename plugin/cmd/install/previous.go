@@ -15,13 +15,8 @@ import (
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/settings"
 	manifests "github.com/function-chroma/function-chroma/package/cluster"
+	"github.com/function-chroma/function-chroma/package/setup"
 	"github.com/function-chroma/function-chroma/plugin/manifest/inputfile"
-)
-
-// Helm's annotations on each object of a release.
-const (
-	annotationRelease          = "meta.helm.sh/release-name"
-	annotationReleaseNamespace = "meta.helm.sh/release-namespace"
 )
 
 // checkPrevious installation. A forgotten flag must not remove its settings, like the list of allowed images.
@@ -33,7 +28,7 @@ func (o *options) checkPrevious(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if release := config.GetAnnotations()[annotationRelease]; release != "" {
+	if release := config.GetAnnotations()[setup.AnnotationHelmRelease]; release != "" {
 		return exit.Errorf(exit.Refused, "the Helm release %s has installed function-chroma, so nothing was changed. Use helm upgrade", release)
 	}
 	if o.inputFile != "" {

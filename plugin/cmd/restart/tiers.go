@@ -13,7 +13,7 @@ import (
 )
 
 // tiers lets the function restart a distributed Chroma, so that the order holds even if the command is interrupted.
-func (o *options) tiers(ctx context.Context, v *live.View) (change.Action, error) {
+func tiers(ctx context.Context, o *change.Options, v *live.View) (change.Action, error) {
 	name := change.Name(v.Object)
 	blocked := live.ConditionOf(v.XR, string(finding.UpgradeBlocked))
 	if blocked.Status == "True" && blocked.Reason != string(finding.DowngradeAllowed) {

@@ -13,12 +13,14 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/cmd/allow"
 	"github.com/function-chroma/function-chroma/plugin/cmd/backup"
 	"github.com/function-chroma/function-chroma/plugin/cmd/check"
+	"github.com/function-chroma/function-chroma/plugin/cmd/compact"
 	"github.com/function-chroma/function-chroma/plugin/cmd/completion"
 	"github.com/function-chroma/function-chroma/plugin/cmd/copying"
 	"github.com/function-chroma/function-chroma/plugin/cmd/create"
 	"github.com/function-chroma/function-chroma/plugin/cmd/deletion"
 	"github.com/function-chroma/function-chroma/plugin/cmd/deprecated"
 	"github.com/function-chroma/function-chroma/plugin/cmd/explain"
+	"github.com/function-chroma/function-chroma/plugin/cmd/hibernate"
 	"github.com/function-chroma/function-chroma/plugin/cmd/history"
 	"github.com/function-chroma/function-chroma/plugin/cmd/incident"
 	"github.com/function-chroma/function-chroma/plugin/cmd/install"
@@ -26,13 +28,17 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/cmd/logs"
 	"github.com/function-chroma/function-chroma/plugin/cmd/portforward"
 	"github.com/function-chroma/function-chroma/plugin/cmd/render"
+	"github.com/function-chroma/function-chroma/plugin/cmd/repair"
 	"github.com/function-chroma/function-chroma/plugin/cmd/report"
 	"github.com/function-chroma/function-chroma/plugin/cmd/restart"
+	"github.com/function-chroma/function-chroma/plugin/cmd/restore"
 	"github.com/function-chroma/function-chroma/plugin/cmd/status"
 	"github.com/function-chroma/function-chroma/plugin/cmd/token"
+	"github.com/function-chroma/function-chroma/plugin/cmd/uninstall"
 	"github.com/function-chroma/function-chroma/plugin/cmd/upgrade"
 	"github.com/function-chroma/function-chroma/plugin/cmd/version"
 	"github.com/function-chroma/function-chroma/plugin/cmd/volume"
+	"github.com/function-chroma/function-chroma/plugin/cmd/wake"
 	"github.com/function-chroma/function-chroma/plugin/factory"
 )
 
@@ -58,10 +64,10 @@ func New(streams genericiooptions.IOStreams, getenv func(string) string, now fun
 	}
 	group("See what is running", status.New(f), explain.New(f), check.New(f), logs.New(f), history.New(f), portforward.New(f), report.New(f))
 	group("Create and change a Chroma",
-		create.New(f), upgrade.New(f), restart.New(f), restart.NewRepair(f), restart.NewCompact(f), backup.NewHibernate(f), backup.NewWake(f), deletion.New(f))
-	group("Protect its data", backup.New(f), backup.NewRestore(f), copying.New(f), allow.New(f), incident.New(f), volume.New(f), token.New(f))
+		create.New(f), upgrade.New(f), restart.New(f), repair.New(f), compact.New(f), hibernate.New(f), wake.New(f), deletion.New(f))
+	group("Protect its data", backup.New(f), restore.New(f), copying.New(f), allow.New(f), incident.New(f), volume.New(f), token.New(f))
 	group("Without a cluster", lint.New(f), render.New(f))
-	group("Set up", install.New(f), install.NewUninstall(f), version.New(f), completion.New(streams, plugin), newOptions(plugin))
+	group("Set up", install.New(f), uninstall.New(f), version.New(f), completion.New(streams, plugin), newOptions(plugin))
 	plugin.SetHelpCommand(newHelp(plugin))
 	plugin.SetHelpFunc(func(of *cobra.Command, _ []string) { _, _ = fmt.Fprint(streams.Out, help(of)) })
 	version.AddFlag(plugin)

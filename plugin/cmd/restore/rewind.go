@@ -1,4 +1,4 @@
-package backup
+package restore
 
 import (
 	"context"
@@ -99,7 +99,7 @@ func (r *rewind) cover(ctx context.Context) error {
 	if r.Dry() || !near || r.snapshot == latest && covers(last, r.at) {
 		return nil
 	}
-	all, err := snapshotsOf(ctx, r.Options, v, r.Timeout, jobFindsTime)
+	all, err := backups.List(ctx, r.Options, v, r.Timeout, jobFindsTime)
 	if err != nil {
 		r.notef("only the agent can check the time, because the backups cannot be listed: %v", err)
 		return ctx.Err()
@@ -119,7 +119,7 @@ func (r *rewind) stepsCover(ctx context.Context, v *live.View) bool {
 		r.notef("a dry run does not look for steps. If they cover the time, no new backup is needed")
 		return false
 	}
-	all, err := snapshotsOf(ctx, r.Options, v, r.Timeout, jobLists)
+	all, err := backups.List(ctx, r.Options, v, r.Timeout, backups.ListingJob)
 	if err != nil {
 		r.notef("the steps of the continuous backup cannot be listed: %v", err)
 	}
@@ -165,7 +165,7 @@ func (r *rewind) backUp(ctx context.Context, v *live.View) (*chroma.BackupStatus
 	}
 	r.notef("no backup has this time yet, so %s is backed up first", change.Name(v.Object))
 	begin := r.at.Add(2 * time.Second) // One is for the clock of the node.
-	if last := v.Chroma.Status.Backup; last != nil && !hasTimes(last) {
+	if last := v.Chroma.Status.Backup; last != nil && !backups.HasTimes(last) {
 		begin = begin.Add(coverage.Margin) // The Pod can still have an older agent.
 	}
 	if passed := time.Now().Add(begin.Sub(r.Now())); !r.Dry() {

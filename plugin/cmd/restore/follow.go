@@ -1,4 +1,4 @@
-package backup
+package restore
 
 import (
 	"cmp"
@@ -21,7 +21,7 @@ import (
 // toleratedFailures is how often a restore that is retried without end can fail before the command ends.
 const toleratedFailures = 2
 
-func (o *restoreOptions) awaitAcceptance(ctx context.Context, v *live.View, request chroma.RestoreRequest) error {
+func (o *options) awaitAcceptance(ctx context.Context, v *live.View, request chroma.RestoreRequest) error {
 	if o.Dry() {
 		return nil
 	}
@@ -33,7 +33,7 @@ func (o *restoreOptions) awaitAcceptance(ctx context.Context, v *live.View, requ
 }
 
 // follow a restore to its end, and print its result.
-func (o *restoreOptions) follow(ctx context.Context, v *live.View, id string) error {
+func (o *options) follow(ctx context.Context, v *live.View, id string) error {
 	fmt.Fprintln(o.Streams.ErrOut, "The restore goes on if you leave. To follow it later, run the same command.")
 	f := o.newFollower(id)
 	if err := o.WatchView(ctx, v, "the restore", f.look); err != nil {
@@ -64,7 +64,7 @@ type follower struct {
 	stepBegan time.Time
 }
 
-func (o *restoreOptions) newFollower(id string) *follower {
+func (o *options) newFollower(id string) *follower {
 	return &follower{id: id, log: job.NewLog(&o.Options, chroma.ContainerRestore), earlier: math.MaxInt32}
 }
 

@@ -1,4 +1,4 @@
-package restart
+package compact
 
 import (
 	"fmt"
@@ -24,8 +24,6 @@ const (
 	compactIndexed = 5 << 20
 	// compactCopied is the bytes of the remaining database that the agent cleans and copies in a second.
 	compactCopied = 30 << 20
-	// restartTime is the time in which one Pod stops and the next one starts.
-	restartTime = 5 * time.Second
 )
 
 const whatRemains = "Earlier backups keep the deleted data until spec.backup.keep removes them, " +
@@ -80,7 +78,7 @@ func explainCompact(v *live.View, volume report.Volume, removeFolders bool) stri
 	var folders []string
 	var downtime time.Duration
 	if estimate := volume.Compact; estimate != nil {
-		downtime = restartTime + time.Duration(volume.VectorSize/compactIndexed+estimate.Database/compactCopied)*time.Second
+		downtime = change.RestartTime + time.Duration(volume.VectorSize/compactIndexed+estimate.Database/compactCopied)*time.Second
 		lines[0], folders = fmt.Sprintf("This frees about %s. The server is down for about %s.", words.Size(estimate.Frees), duration.HumanDuration(downtime)), estimate.Folders
 	}
 	history := "The history ends"

@@ -1,4 +1,4 @@
-package backup
+package restore
 
 import (
 	"cmp"
@@ -34,7 +34,7 @@ func checkSnapshot(snapshot string) error {
 }
 
 // requestFor an object, from the flags.
-func (o *restoreOptions) requestFor(ctx context.Context, v *live.View, snapshot string) (chroma.RestoreRequest, error) {
+func (o *options) requestFor(ctx context.Context, v *live.View, snapshot string) (chroma.RestoreRequest, error) {
 	var original *unstructured.Unstructured
 	from, err := o.ownerFor(ctx, backups.OwnerOf(v.Object))
 	if err == nil && from.Namespace == v.Namespace() {
@@ -64,7 +64,7 @@ func (o *restoreOptions) requestFor(ctx context.Context, v *live.View, snapshot 
 
 // ownerFor a target is the object in --of, which has the kind of the target. Without a namespace, it has that of
 // the target if it exists there. Otherwise the agent looks for the name in all namespaces.
-func (o *restoreOptions) ownerFor(ctx context.Context, into backups.Owner) (backups.Owner, error) {
+func (o *options) ownerFor(ctx context.Context, into backups.Owner) (backups.Owner, error) {
 	from := backups.Owner{Kind: into.Kind, Name: cmp.Or(o.of, into.Name)}
 	if name, err := target.Vald(from.Name); err == nil {
 		if !into.IsVald() {
@@ -124,7 +124,7 @@ func isOwn(v *live.View, request chroma.RestoreRequest) bool {
 }
 
 // send a request to the function.
-func (o *restoreOptions) send(ctx context.Context, v *live.View, request chroma.RestoreRequest) error {
+func (o *options) send(ctx context.Context, v *live.View, request chroma.RestoreRequest) error {
 	text, err := json.Marshal(request)
 	if err != nil {
 		return fmt.Errorf("cannot encode the request: %w", err)

@@ -1,4 +1,4 @@
-package backup
+package restore
 
 import (
 	"cmp"
@@ -30,7 +30,7 @@ func isDistributed(object *unstructured.Unstructured) bool {
 
 // checkMethod refuses what a backup of records cannot do, if the status of the original shows that method. Scripts rely
 // on the wait for such a backup. The function finds out the method itself.
-func (o *restoreOptions) checkMethod(original *unstructured.Unstructured, snapshot string) error {
+func (o *options) checkMethod(original *unstructured.Unstructured, snapshot string) error {
 	if o.rewind != nil {
 		if isDistributed(original) {
 			return exit.Errorf(exit.Refused, "%s is distributed, and %s. Name a backup instead of --at. "+
@@ -65,7 +65,7 @@ func singleNodeLike(original *unstructured.Unstructured) map[string]any {
 }
 
 // awaitSource lets the wait of an action end with the result of the restore in the new Chroma.
-func (o *restoreOptions) awaitSource(ctx context.Context, action *change.Action) {
+func (o *options) awaitSource(ctx context.Context, action *change.Action) {
 	f := o.newFollower(chroma.RestoreFromSource)
 	f.earlier = 0
 	action.Failure = func(v *live.View) error {
@@ -94,7 +94,7 @@ func (o *restoreOptions) awaitSource(ctx context.Context, action *change.Action)
 }
 
 // fillingFailure returns an error if the init container is unlikely to succeed.
-func (o *restoreOptions) fillingFailure(v *live.View) error {
+func (o *options) fillingFailure(v *live.View) error {
 	container := fillingOf(v)
 	switch ended := protocol.Terminated(container); {
 	case ended == nil || ended.ExitCode == 0:

@@ -1,4 +1,4 @@
-package backup
+package restore
 
 import (
 	"cmp"
@@ -31,13 +31,13 @@ const (
 )
 
 // choose the backup of a request, once for each command. Only a dry run of --replace can return none.
-func (o *restoreOptions) choose(
+func (o *options) choose(
 	ctx context.Context, v *live.View, request chroma.RestoreRequest,
 ) (_ *chosenBackup, err error) {
 	if o.chosen != nil {
 		return o.chosen, nil
 	}
-	all, listErr := o.list(ctx, v, request, jobLists)
+	all, listErr := o.list(ctx, v, request, backups.ListingJob)
 	isInStatus := request.At == nil && isOwn(v, request) && matches(v.Chroma.Status.Backup, request.Snapshot)
 	switch {
 	case ctx.Err() != nil:
@@ -54,11 +54,11 @@ func (o *restoreOptions) choose(
 }
 
 // cover the time of a request with one of all backups, or with a new one if the time is later.
-func (o *restoreOptions) cover(
+func (o *options) cover(
 	ctx context.Context, v *live.View, request chroma.RestoreRequest, all []chroma.BackupStatus,
 ) (*chosenBackup, error) {
 	isReached := slices.ContainsFunc(all, func(b chroma.BackupStatus) bool {
-		return hasTimes(&b) && reaches(&b, request.At.Time)
+		return backups.HasTimes(&b) && reaches(&b, request.At.Time)
 	})
 	canCover := isOwn(v, request) && replace.LastWritesOf(v).CanBackUp() && !backups.ThroughAPI(v.Chroma.Status.Backup)
 	if isReached || request.Snapshot != latest || !canCover {
@@ -75,7 +75,7 @@ func (o *restoreOptions) cover(
 }
 
 // list the backups that a request can mean.
-func (o *restoreOptions) list(
+func (o *options) list(
 	ctx context.Context, v *live.View, request chroma.RestoreRequest, what string,
 ) ([]chroma.BackupStatus, error) {
 	if o.Dry() {
@@ -87,11 +87,11 @@ func (o *restoreOptions) list(
 	}
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
-	return runListing(ctx, &o.Options, t.Object(&arguments.Snapshots{Of: request.Of}, o.Now()), o.Timeout, what)
+	return backups.RunListing(ctx, &o.Options, t.Object(&arguments.Snapshots{Of: request.Of}, o.Now()), o.Timeout, what)
 }
 
 // listing is no copy of the object's CronJob, which may be missing, or have another repository.
-func (o *restoreOptions) listing(
+func (o *options) listing(
 	ctx context.Context, v *live.View, request chroma.RestoreRequest,
 ) (_ *job.Transfer, err error) {
 	t := podFor(v, request)
@@ -109,7 +109,7 @@ func (o *restoreOptions) listing(
 }
 
 // readChosen lets the agent read the chosen backup from the store, once for each command.
-func (o *restoreOptions) readChosen(ctx context.Context, v *live.View, request chroma.RestoreRequest) error {
+func (o *options) readChosen(ctx context.Context, v *live.View, request chroma.RestoreRequest) error {
 	if o.Dry() || o.chosen.proof != notRead {
 		return nil
 	}
@@ -125,7 +125,7 @@ func (o *restoreOptions) readChosen(ctx context.Context, v *live.View, request c
 		return err
 	}
 	what := fmt.Sprintf("the Job that reads the backup %.8s", request.Snapshot)
-	all, err := awaitListing(ctx, &o.Options, object, o.Timeout, what)
+	all, err := backups.AwaitListing(ctx, &o.Options, object, o.Timeout, what)
 	if err != nil {
 		return fmt.Errorf("the volume was not replaced: %w", err)
 	}
@@ -147,7 +147,7 @@ const (
 
 // checkStillListed waits for running backups, whose retention can delete the chosen one. If none runs, it trusts a
 // recent listing.
-func (o *restoreOptions) checkStillListed(
+func (o *options) checkStillListed(
 	ctx context.Context, v *live.View, request chroma.RestoreRequest, isRecent bool,
 ) error {
 	if o.Dry() || !replace.Serves(v) { // Without a server, a backup only retries.
@@ -165,3 +165,10 @@ func (o *restoreOptions) checkStillListed(
 		"Choose another one from: kubectl chroma backup list %s", request.Snapshot, change.Arguments(v.Object)),
 		replace.Intent{}.Store(ctx, &o.Options, v.Object))
 }
+
+// What a Job that lists the backups is for. One restore runs several of them, and a user should see that it goes on.
+const (
+	jobFindsTime      = "the Job that looks for a backup of that time"
+	jobFindsChosen    = "the Job that checks that the backup still exists"
+	jobFindsAbandoned = "the Job that looks for a backup of the abandoned writes"
+)

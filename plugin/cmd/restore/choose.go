@@ -1,4 +1,4 @@
-package backup
+package restore
 
 import (
 	"cmp"
@@ -11,6 +11,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/coverage"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/plugin/change"
+	"github.com/function-chroma/function-chroma/plugin/job/backups"
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
 
@@ -32,10 +33,10 @@ type chosenBackup struct {
 }
 
 // chooseWhole chooses the backup of a request without a time. If the listing has failed, the status stands in.
-func (o *restoreOptions) chooseWhole(
+func (o *options) chooseWhole(
 	v *live.View, request chroma.RestoreRequest, all []chroma.BackupStatus, listErr error,
 ) (*chosenBackup, error) {
-	if damage := damageIn(all); damage != "" && request.Snapshot == latest {
+	if damage := backups.DamageIn(all); damage != "" && request.Snapshot == latest {
 		return nil, exit.Errorf(exit.Refused, "nothing was changed: %s", damage)
 	}
 	for _, known := range []*chroma.BackupStatus{v.Chroma.Status.Backup, v.Chroma.Status.IncompleteBackup} {
@@ -88,7 +89,7 @@ func (o *restoreOptions) chooseWhole(
 func chooseAt(v *live.View, request chroma.RestoreRequest, all []chroma.BackupStatus) (*chosenBackup, error) {
 	unknown := catalog.Examined{}
 	for i := range all {
-		if !hasTimes(&all[i]) {
+		if !backups.HasTimes(&all[i]) {
 			unknown[all[i].Snapshot] = coverage.Span{}
 		}
 	}

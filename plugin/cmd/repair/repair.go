@@ -1,4 +1,5 @@
-package restart
+// Package repair has the command that restarts a server with a full check of its volume.
+package repair
 
 import (
 	"context"
@@ -26,8 +27,14 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/terminal"
 )
 
-// NewRepair command: a restart with a full check of the volume.
-func NewRepair(f factory.Factory) *cobra.Command {
+type options struct {
+	change.Options
+	// downtime of a repair, as it was explained to the user.
+	downtime string
+}
+
+// New command: a restart with a full check of the volume.
+func New(f factory.Factory) *cobra.Command {
 	o := &options{Options: change.Options{Factory: f, Follow: true}}
 	command := o.Command(&cobra.Command{
 		Use:   "repair NAME",
@@ -52,7 +59,7 @@ func (o *options) repair(ctx context.Context, v *live.View) (change.Action, erro
 	if !v.SingleNode() {
 		return change.Action{}, exit.Errorf(exit.Usage, "%s is distributed, and only single-node Chromas have an agent that repairs indexes", change.Name(v.Object))
 	}
-	action, err := o.server(ctx, v)
+	action, err := change.Restart(ctx, &o.Options, v)
 	if err != nil {
 		return change.Action{}, err
 	}
@@ -92,9 +99,9 @@ func (o *options) askDowntime(ctx context.Context, v *live.View) (string, error)
 	}
 	if volume.LacksFigures() {
 		return "The agent does not know the data format, so it can neither check nor repair the indexes. The server only restarts.\n" +
-			v.ClientsDuring(restartTime).Message, nil
+			v.ClientsDuring(change.RestartTime).Message, nil
 	}
-	return explain(*volume) + "\n" + v.ClientsDuring(restartTime+timeFor(*volume, compared)).Message, nil
+	return explain(*volume) + "\n" + v.ClientsDuring(change.RestartTime+timeFor(*volume, compared)).Message, nil
 }
 
 // awaitCheck fails at a damaged database, and prints a good result. Only the Pod after the deleted one has the result.

@@ -1,4 +1,5 @@
-package backup
+// Package restore has the command that restores a backup: as a new object, into an existing one, or onto a new volume.
+package restore
 
 import (
 	"cmp"
@@ -22,7 +23,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/live/target"
 )
 
-type restoreOptions struct {
+type options struct {
 	change.Options
 	name, into, of, secret, account, size, at, image string
 	onlyMissing, overwrite, cancel, replace          bool
@@ -33,9 +34,9 @@ type restoreOptions struct {
 	rewind *rewind
 }
 
-// NewRestore command.
-func NewRestore(f factory.Factory) *cobra.Command {
-	o := &restoreOptions{Options: change.Options{Factory: f}}
+// New command.
+func New(f factory.Factory) *cobra.Command {
+	o := &options{Options: change.Options{Factory: f}}
 	command := &cobra.Command{
 		Use:   "restore [SNAPSHOT | --at TIME] {--name|--into} NAME",
 		Short: "Restore a backup as a new Chroma, or into a Chroma or Vald",
@@ -113,7 +114,7 @@ waits without --wait. Of a distributed Chroma, a new Chroma gets only spec.acces
 	return command
 }
 
-func (o *restoreOptions) addFlags(command *cobra.Command) {
+func (o *options) addFlags(command *cobra.Command) {
 	flags := command.Flags()
 	flags.StringVar(&o.name, "name", "", "`name` of the new Chroma")
 	flags.StringVar(&o.into, "into", "", "`name` of an existing Chroma, or vor/NAME")
@@ -156,12 +157,12 @@ func (o *restoreOptions) addFlags(command *cobra.Command) {
 	)
 }
 
-func (o *restoreOptions) restore(ctx context.Context, snapshot string) error {
+func (o *options) restore(ctx context.Context, snapshot string) error {
 	return o.Run(ctx, func(ctx context.Context) (change.Action, error) { return o.decide(ctx, snapshot) })
 }
 
 // readMoment reads --at.
-func (o *restoreOptions) readMoment(snapshot string) error {
+func (o *options) readMoment(snapshot string) error {
 	if o.name == "" && !o.replace {
 		return exit.Errorf(exit.Usage, "--at does not work with --into alone: %s. "+
 			"To give a single node a new volume with the data of that time, add --replace", noHistory)
@@ -171,7 +172,7 @@ func (o *restoreOptions) readMoment(snapshot string) error {
 	return err
 }
 
-func (o *restoreOptions) decide(ctx context.Context, snapshot string) (change.Action, error) {
+func (o *options) decide(ctx context.Context, snapshot string) (change.Action, error) {
 	client, namespace, err := o.ClientAndNamespace()
 	if err != nil {
 		return change.Action{}, err
@@ -230,7 +231,7 @@ func (o *restoreOptions) decide(ctx context.Context, snapshot string) (change.Ac
 }
 
 // checkName refuses the name of a Chroma or a PVC that exists.
-func (o *restoreOptions) checkName(ctx context.Context, namespace, snapshot string) error {
+func (o *options) checkName(ctx context.Context, namespace, snapshot string) error {
 	into := ""
 	found, err := o.Cluster.Find(ctx, cluster.Chroma(), namespace, o.name)
 	switch {
@@ -251,7 +252,7 @@ func (o *restoreOptions) checkName(ctx context.Context, namespace, snapshot stri
 }
 
 // setImage of the new Chroma, if the flag has one. The original can be nil.
-func (o *restoreOptions) setImage(object, original *unstructured.Unstructured) {
+func (o *options) setImage(object, original *unstructured.Unstructured) {
 	if o.image == "" {
 		return
 	}

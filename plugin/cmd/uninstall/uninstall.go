@@ -1,4 +1,5 @@
-package install
+// Package uninstall has the command that removes the installation.
+package uninstall
 
 import (
 	"context"
@@ -22,14 +23,14 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/terminal"
 )
 
-type uninstallOptions struct {
+type options struct {
 	change.Options
 	namespace string
 }
 
-// NewUninstall command.
-func NewUninstall(f factory.Factory) *cobra.Command {
-	o := &uninstallOptions{Options: change.Options{Factory: f}}
+// New command.
+func New(f factory.Factory) *cobra.Command {
+	o := &options{Options: change.Options{Factory: f}}
 	command := &cobra.Command{
 		Use:   "uninstall",
 		Short: "Remove the installation from a cluster",
@@ -50,7 +51,7 @@ The PVCs, provider-kubernetes and the definition of MemberLists stay. So do the 
 	return command
 }
 
-func (o *uninstallOptions) decide(ctx context.Context) (change.Action, error) {
+func (o *options) decide(ctx context.Context) (change.Action, error) {
 	var err error
 	if o.Cluster, err = o.Client(); err != nil {
 		return change.Action{}, err
@@ -84,7 +85,7 @@ func (o *uninstallOptions) decide(ctx context.Context) (change.Action, error) {
 	return action, nil
 }
 
-func (o *uninstallOptions) remove(ctx context.Context, installation setup.Installation) error {
+func (o *options) remove(ctx context.Context, installation setup.Installation) error {
 	if o.Dry() {
 		var refused []error
 		for _, object := range installation.Removable() {
@@ -101,7 +102,7 @@ func (o *uninstallOptions) remove(ctx context.Context, installation setup.Instal
 }
 
 // ownsPackages refuses the removal if a function would stay, and lose its permissions and policies.
-func (o *uninstallOptions) ownsPackages(ctx context.Context, removable []*unstructured.Unstructured) error {
+func (o *options) ownsPackages(ctx context.Context, removable []*unstructured.Unstructured) error {
 	functions, err := o.Cluster.List(ctx, cluster.Function(), "", "")
 	if err != nil && !apierrors.IsNotFound(err) {
 		return fmt.Errorf("nothing was removed: %w", err)
@@ -128,9 +129,9 @@ func inUse(users []*unstructured.Unstructured) error {
 // ofHelm refuses the removal of objects that a Helm release would still count as its own.
 func ofHelm(objects []*unstructured.Unstructured) error {
 	for _, object := range objects {
-		if annotations := object.GetAnnotations(); annotations[annotationRelease] != "" {
+		if annotations := object.GetAnnotations(); annotations[setup.AnnotationHelmRelease] != "" {
 			return fmt.Errorf("nothing was removed, because Helm has installed function-chroma. If the release is gone, install the chart again. "+
-				"To remove it: helm uninstall %s -n %s", finding.Quote(annotations[annotationRelease]), finding.Quote(annotations[annotationReleaseNamespace]))
+				"To remove it: helm uninstall %s -n %s", finding.Quote(annotations[setup.AnnotationHelmRelease]), finding.Quote(annotations[setup.AnnotationHelmNamespace]))
 		}
 	}
 	return nil

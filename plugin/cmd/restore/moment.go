@@ -1,4 +1,4 @@
-package backup
+package restore
 
 import (
 	"time"
@@ -7,6 +7,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/catalog"
 	"github.com/function-chroma/function-chroma/internal/coverage"
 	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/plugin/job/backups"
 )
 
 const latest = "latest"
@@ -34,19 +35,14 @@ func parseMoment(text string, now time.Time) (time.Time, error) {
 	return at.UTC(), nil
 }
 
-// hasTimes says whether a backup has stored the times that it covers.
-func hasTimes(b *chroma.BackupStatus) bool {
-	return b != nil && b.CoversFrom != nil && b.CoversTo != nil
-}
-
 // covers says whether a backup certainly covers a time. The backup can be nil.
 func covers(b *chroma.BackupStatus, at time.Time) bool {
-	return hasTimes(b) && !b.CoversFrom.After(at) && !at.After(b.CoversTo.Time)
+	return backups.HasTimes(b) && !b.CoversFrom.After(at) && !at.After(b.CoversTo.Time)
 }
 
 // reaches says whether a backup has all writes up to a time. The backup can be nil.
 func reaches(b *chroma.BackupStatus, at time.Time) bool {
-	if hasTimes(b) {
+	if backups.HasTimes(b) {
 		return !at.After(b.CoversTo.Time)
 	}
 	return b != nil && b.Time.After(at.Add(coverage.Margin))

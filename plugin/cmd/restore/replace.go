@@ -1,4 +1,4 @@
-package backup
+package restore
 
 import (
 	"context"
@@ -22,7 +22,7 @@ import (
 // A replacement gives a single node a new volume with a backup. With request.Replace, the user has declared the loss
 // of the old volume. Otherwise the cluster proves it, and the request has only fields that every release knows.
 type replacement struct {
-	*restoreOptions
+	*options
 
 	view    *live.View
 	request chroma.RestoreRequest
@@ -36,15 +36,15 @@ type replacement struct {
 }
 
 // replaceCommand has the flags of this command that choose the backup.
-func (o *restoreOptions) replaceCommand(object *unstructured.Unstructured, snapshot string) string {
+func (o *options) replaceCommand(object *unstructured.Unstructured, snapshot string) string {
 	return o.intoCommand(object, snapshot) + " --replace"
 }
 
 // newReplacement finds the volume that a request would give up.
-func (o *restoreOptions) newReplacement(
+func (o *options) newReplacement(
 	ctx context.Context, v *live.View, request chroma.RestoreRequest,
 ) (*replacement, error) {
-	r := &replacement{restoreOptions: o, view: v, request: request, command: o.replaceCommand(v.Object, request.Snapshot)}
+	r := &replacement{options: o, view: v, request: request, command: o.replaceCommand(v.Object, request.Snapshot)}
 	if !strings.Contains(request.Of, "/") { // The agent lists the backups of one namespace.
 		r.request.Of = v.Namespace() + "/" + request.Of
 	}

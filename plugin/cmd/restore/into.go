@@ -1,4 +1,4 @@
-package backup
+package restore
 
 import (
 	"context"
@@ -20,7 +20,7 @@ import (
 )
 
 // restoreInto asks the function for a restore into an object that exists, and follows it.
-func (o *restoreOptions) restoreInto(ctx context.Context, snapshot string) error {
+func (o *options) restoreInto(ctx context.Context, snapshot string) error {
 	if err := checkSnapshot(snapshot); err != nil {
 		return err
 	}
@@ -55,7 +55,7 @@ func (o *restoreOptions) restoreInto(ctx context.Context, snapshot string) error
 }
 
 // readTarget returns the object in --into as soon as it can take a request.
-func (o *restoreOptions) readTarget(ctx context.Context, snapshot string) (*live.View, error) {
+func (o *options) readTarget(ctx context.Context, snapshot string) (*live.View, error) {
 	client, v, err := live.Either(ctx, o.Factory, o.into)
 	if err != nil {
 		return nil, err
@@ -73,7 +73,7 @@ func (o *restoreOptions) readTarget(ctx context.Context, snapshot string) (*live
 }
 
 // obstacle says why the function would not run a restore.
-func (o *restoreOptions) obstacle(v *live.View, snapshot string) error {
+func (o *options) obstacle(v *live.View, snapshot string) error {
 	name := change.Name(v.Object)
 	switch paused := status.Paused(v); {
 	case v.Object.GetDeletionTimestamp() != nil:
@@ -101,7 +101,7 @@ func (o *restoreOptions) obstacle(v *live.View, snapshot string) error {
 const runsAlready = "this restore runs already"
 
 // intoCommand restores the backup of this command into a Chroma.
-func (o *restoreOptions) intoCommand(object *unstructured.Unstructured, snapshot string) string {
+func (o *options) intoCommand(object *unstructured.Unstructured, snapshot string) string {
 	words := []string{"kubectl chroma restore", snapshot, "--into", object.GetName(), "-n", object.GetNamespace()}
 	flags := [][2]string{{"--at", o.at}, {"--of", o.of}, {"--secret", o.secret}, {"--service-account", o.account}}
 	for _, flag := range flags {
@@ -113,12 +113,12 @@ func (o *restoreOptions) intoCommand(object *unstructured.Unstructured, snapshot
 }
 
 // orReplace names the command that works in every state of a single node.
-func (o *restoreOptions) orReplace(v *live.View, snapshot string) string {
+func (o *options) orReplace(v *live.View, snapshot string) string {
 	return "To replace the volume and all its data with the backup: " + o.replaceCommand(v.Object, snapshot)
 }
 
 // decideInto chooses between a new volume and a restore into what the object has.
-func (o *restoreOptions) decideInto(ctx context.Context, v *live.View, snapshot string) (change.Action, error) {
+func (o *options) decideInto(ctx context.Context, v *live.View, snapshot string) (change.Action, error) {
 	request, err := o.requestFor(ctx, v, snapshot)
 	if err != nil {
 		return change.Action{}, err
@@ -146,7 +146,7 @@ func (o *restoreOptions) decideInto(ctx context.Context, v *live.View, snapshot 
 	return o.decideInPlace(v, request)
 }
 
-func (o *restoreOptions) decideInPlace(v *live.View, request chroma.RestoreRequest) (change.Action, error) {
+func (o *options) decideInPlace(v *live.View, request chroma.RestoreRequest) (change.Action, error) {
 	action, name, current := change.Action{UID: v.Object.GetUID()}, change.Name(v.Object), currentRequest(v)
 	if isOwn(v, request) {
 		action.Notes = stepsNotes(v.Object, request.Snapshot)
@@ -174,7 +174,7 @@ func (o *restoreOptions) decideInPlace(v *live.View, request chroma.RestoreReque
 	return action, nil
 }
 
-func (o *restoreOptions) runInPlace(
+func (o *options) runInPlace(
 	ctx context.Context, v *live.View, request chroma.RestoreRequest, isSent bool,
 ) error {
 	if err := o.submit(ctx, v, request, isSent); err != nil || o.Dry() {
@@ -188,7 +188,7 @@ func (o *restoreOptions) runInPlace(
 }
 
 // submit a request unless an earlier run has sent it, and wait until the function has accepted it.
-func (o *restoreOptions) submit(ctx context.Context, v *live.View, request chroma.RestoreRequest, isSent bool) error {
+func (o *options) submit(ctx context.Context, v *live.View, request chroma.RestoreRequest, isSent bool) error {
 	if isSent {
 		return o.awaitAcceptance(ctx, v, request)
 	}
@@ -204,7 +204,7 @@ func (o *restoreOptions) submit(ctx context.Context, v *live.View, request chrom
 	return o.awaitAcceptance(ctx, v, request)
 }
 
-func (o *restoreOptions) decideCancel(v *live.View) change.Action {
+func (o *options) decideCancel(v *live.View) change.Action {
 	action, name, last := change.Action{UID: v.Object.GetUID()}, change.Name(v.Object), v.Restore()
 	keepsOldPVC := awaitsPVCDeletion(v) && replace.Volume{PVC: v.PVC}.HasPVC()
 	switch {
@@ -248,7 +248,7 @@ func podFor(v *live.View, request chroma.RestoreRequest) *job.Transfer {
 }
 
 // warnOfPolicies that can keep the Pod of the restore from the server.
-func (o *restoreOptions) warnOfPolicies(ctx context.Context, v *live.View, request chroma.RestoreRequest) {
+func (o *options) warnOfPolicies(ctx context.Context, v *live.View, request chroma.RestoreRequest) {
 	if v.Chroma != nil {
 		podFor(v, request).WarnOfPolicies(ctx, o.Cluster, o.Streams.ErrOut, job.Endpoint(v.Chroma))
 		return

@@ -1,4 +1,5 @@
-package restart
+// Package compact has the command that gives space back, and erases deleted data.
+package compact
 
 import (
 	"context"
@@ -25,16 +26,16 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/terminal"
 )
 
-type compactOptions struct {
-	options
+type options struct {
+	change.Options
 	removeFolders bool
 	// volume as it was explained to the user. The explanation stays the same while clients write.
 	volume *report.Volume
 }
 
-// NewCompact command: a restart that gives space back and erases deleted data.
-func NewCompact(f factory.Factory) *cobra.Command {
-	o := &compactOptions{options: options{Options: change.Options{Factory: f, Follow: true}}}
+// New command: a restart that gives space back and erases deleted data.
+func New(f factory.Factory) *cobra.Command {
+	o := &options{Options: change.Options{Factory: f, Follow: true}}
 	command := o.Command(&cobra.Command{
 		Use:   "compact NAME",
 		Short: "Give space back, and erase deleted data of a single-node Chroma",
@@ -60,7 +61,7 @@ annotation, change it in Git.`,
 	return command
 }
 
-func (o *compactOptions) decide(ctx context.Context, v *live.View) (change.Action, error) {
+func (o *options) decide(ctx context.Context, v *live.View) (change.Action, error) {
 	name, arguments := change.Name(v.Object), change.Arguments(v.Object)
 	switch {
 	case !v.SingleNode():
@@ -71,7 +72,7 @@ func (o *compactOptions) decide(ctx context.Context, v *live.View) (change.Actio
 	if progress, _ := v.Chroma.Status.CompactProgressOf(requestOf(v)); progress == chroma.CompactPending {
 		return o.join(v)
 	}
-	restart, err := o.server(ctx, v)
+	restart, err := change.Restart(ctx, &o.Options, v)
 	if err != nil {
 		return change.Action{}, err
 	}
@@ -112,7 +113,7 @@ func newRequest(v *live.View) string {
 }
 
 // join a request that has not ended, for example after Ctrl-C. A new one would restart the server again.
-func (o *compactOptions) join(v *live.View) (change.Action, error) {
+func (o *options) join(v *live.View) (change.Action, error) {
 	request := requestOf(v)
 	if o.removeFolders && v.Object.GetAnnotations()[chroma.AnnotationCompactRemoveFolders] != request {
 		return change.Action{}, exit.Errorf(exit.Refused, "the request %s has not ended, and removes no folders. Nothing was changed. To wait for it: kubectl chroma compact %s",
@@ -124,7 +125,7 @@ func (o *compactOptions) join(v *live.View) (change.Action, error) {
 	return action, nil
 }
 
-func (o *compactOptions) readVolume(ctx context.Context, v *live.View) (err error) {
+func (o *options) readVolume(ctx context.Context, v *live.View) (err error) {
 	if !live.HasAgent(v.Pod) {
 		return exit.Errorf(exit.Unhealthy, "%s has no agent, which compacts the volume. To see why: kubectl chroma explain %s", change.Name(v.Pod), change.Arguments(v.Object))
 	}
@@ -139,7 +140,7 @@ func (o *compactOptions) readVolume(ctx context.Context, v *live.View) (err erro
 }
 
 // whyNoRestart would follow a request. Nil: the function names no obstacle.
-func (o *compactOptions) whyNoRestart(ctx context.Context, v *live.View, request string) error {
+func (o *options) whyNoRestart(ctx context.Context, v *live.View, request string) error {
 	answer, err := v.AskAboutAgent(ctx, o.Cluster, func(xr *unstructured.Unstructured) error {
 		return unstructured.SetNestedField(xr.Object, request, "metadata", "annotations", chroma.AnnotationCompact)
 	})
@@ -154,7 +155,7 @@ func (o *compactOptions) whyNoRestart(ctx context.Context, v *live.View, request
 }
 
 // await the end of a request, and then a ready server.
-func (o *compactOptions) await(v *live.View, request string) change.Action {
+func (o *options) await(v *live.View, request string) change.Action {
 	var result *chroma.CompactResult
 	last := v
 	return change.Action{
@@ -195,7 +196,7 @@ func pending(v *live.View, request string) status.Pending {
 }
 
 // tellResult prints a complete erasure. Every other result is an error.
-func (o *compactOptions) tellResult(v *live.View, result chroma.CompactResult) error {
+func (o *options) tellResult(v *live.View, result chroma.CompactResult) error {
 	found := compaction.Finding(result).With(singlenode.Facts(v.Chroma))
 	text, fixes := found.Text(), found.Fixes()
 	if live.ConditionOf(v.XR, string(finding.Compacted)).Reason == string(found.Reason) {

@@ -1,4 +1,4 @@
-package backup
+package restore
 
 import (
 	"fmt"
@@ -8,7 +8,6 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/live"
-	"github.com/function-chroma/function-chroma/plugin/terminal"
 )
 
 // ownerUID of an object's backups in the repository. A claim has that of its composite.
@@ -38,12 +37,4 @@ func stepsNotes(original *unstructured.Unstructured, snapshot string) []string {
 	return []string{"the ID of a full backup leaves out the steps of the continuous backup. " +
 		"To restore them too, name latest, or the ID with steps from: kubectl chroma backup list " +
 		change.Arguments(original)}
-}
-
-// damageIn a list of the repository says that it lacks a backup. Each entry has the same text.
-func damageIn(list []chroma.BackupStatus) string {
-	if len(list) == 0 {
-		return ""
-	}
-	return terminal.Escape(list[0].RepositoryDamage)
 }

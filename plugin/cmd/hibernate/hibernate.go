@@ -1,0 +1,27 @@
+// Package hibernate has the command that stops a server, and keeps its data.
+package hibernate
+
+import (
+	"github.com/spf13/cobra"
+
+	"github.com/function-chroma/function-chroma/plugin/change"
+	"github.com/function-chroma/function-chroma/plugin/factory"
+)
+
+// New command.
+func New(f factory.Factory) *cobra.Command {
+	o := &change.Options{Factory: f}
+	command := o.Command(&cobra.Command{
+		Use:   "hibernate NAME",
+		Short: "Stop the server of a single-node Chroma, and keep its data",
+		Long: "Stop the server of a single-node Chroma. The volume, the Service and the version record stay. " +
+			"There are no backups meanwhile.\nA continuous backup ends with a last step.\n" +
+			"About a minute later, kubectl chroma status says whether that step has saved all writes.",
+		Example: `  kubectl chroma hibernate demo
+
+  # Start the server again
+  kubectl chroma wake demo`,
+	}, change.Hibernate(o, true))
+	o.AddForceFlag(command.Flags())
+	return command
+}
