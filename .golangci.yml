@@ -81,16 +81,26 @@ linters:
           files: ['${base-path}/{agent,apis,function,internal,package,plugin}/**', '!$test']
           deny:
           - {pkg: github.com/function-chroma/function-chroma/test, desc: Only tests may use it.}
+        # The layers of the function, from the top: composition, decider, feature, shared.
+        deciders:
+          files: ['${base-path}/function/decider/**', '!$test']
+          deny:
+          - &composition {pkg: github.com/function-chroma/function-chroma/function/composition, desc: A layer imports only those below it.}
         parts:
-          files: ['${base-path}/function/singlenode/*/**', '!$test']
+          files: ['${base-path}/function/decider/singlenode/*/**', '!$test']
           deny:
-          - {pkg: github.com/function-chroma/function-chroma/function/singlenode$, desc: A part gets what it needs as input.}
+          - {pkg: github.com/function-chroma/function-chroma/function/decider/singlenode$, desc: A part gets what it needs as input.}
         features:
-          files: ['${base-path}/function/{access,backup,compaction,continuous,feature,gateway,nodes,restore,workload}/**', '!$test']
+          files: ['${base-path}/function/feature/**', '!$test']
           deny:
-          - {pkg: github.com/function-chroma/function-chroma/function/singlenode, desc: A feature gets what it needs as input.}
-          - {pkg: github.com/function-chroma/function-chroma/function/distributed, desc: A feature gets what it needs as input.}
-          - {pkg: github.com/function-chroma/function-chroma/function/vald, desc: A feature gets what it needs as input.}
+          - *composition
+          - &decider {pkg: github.com/function-chroma/function-chroma/function/decider, desc: A feature gets what it needs as input.}
+        function-shared:
+          files: ['${base-path}/function/shared/**', '!$test']
+          deny:
+          - *composition
+          - *decider
+          - {pkg: github.com/function-chroma/function-chroma/function/feature, desc: A layer imports only those below it.}
     dupword:
       ignore: [coordinator, kubectl] # A program and its only argument; a comment before a command.
     exhaustive:
@@ -180,11 +190,13 @@ linters:
     - {linters: [lll], path: '^apis/definition/validation/[^/]+$'}
     - {linters: [lll], path: '^apis/input/v1beta1/[^/]+$'}
     - {linters: [lll], path: '^apis/vald/v1/[^/]+$'}
-    - {linters: [lll], path: '^function/(admission|composition|distributed|observe|previous|protocol|reconcile|respond|schema)/[^/]+$'}
-    - {linters: [lll], path: '^function/(server|vald)/[^/]+$'}
-    - {linters: [lll], path: '^function/distributed/(chart|checks)/[^/]+$'}
-    - {linters: [lll], path: '^function/distributed/chart/(v52ce844|v93652ec)/[^/]+$'}
-    - {linters: [lll], path: '^function/vald/(config|health|hold|lifecycle|release|values)/[^/]+$'}
+    - {linters: [lll], path: '^function/(composition|server)/[^/]+$'}
+    - {linters: [lll], path: '^function/composition/(observe|respond|schema)/[^/]+$'}
+    - {linters: [lll], path: '^function/decider/(distributed|vald)/[^/]+$'}
+    - {linters: [lll], path: '^function/decider/distributed/(chart|checks)/[^/]+$'}
+    - {linters: [lll], path: '^function/decider/distributed/chart/(v52ce844|v93652ec)/[^/]+$'}
+    - {linters: [lll], path: '^function/decider/vald/(config|health|hold|lifecycle|release|values)/[^/]+$'}
+    - {linters: [lll], path: '^function/shared/(admission|previous|protocol|reconcile)/[^/]+$'}
     - {linters: [lll], path: '^internal/(arguments|cluster|compatibility|coverage|finding|history|hosts|image|quantity)/[^/]+$'}
     - {linters: [lll], path: '^internal/(report|settings|token|transfer|valdclient|versions)/[^/]+$'}
     - {linters: [lll], path: '^internal/transfer/(archive|chromaapi|paging|valdstore)/[^/]+$'}

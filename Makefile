@@ -49,16 +49,22 @@ RELEASE_GOFLAGS := -trimpath -tags=grpcnotrace -gcflags=all=-dwarf=false '-ldfla
 # module FOLDER,PATH: the folder of a module's sources, at the version that FOLDER's go.mod has.
 module = $$(cd $(1) && go mod download $(2) && go list -m -f '{{.Dir}}' $(2))
 
-# What each contributor needs.
-FIRST_TARGETS := demo unit test lint generate up down
+# What each contributor needs. make help lists the other targets below the last line that starts with ##@.
+FIRST_TARGETS := help demo unit test lint generate up down clean
 
 .PHONY: help
 help: ## Show all commands.
 	@awk -F ':.*## ' -v first='$(FIRST_TARGETS)' ' \
-	  function show(name) { if (name in text) printf "  make %-20s %s\n", name, text[name]; delete text[name] } \
-	  /^[a-z0-9-]+:.*## / { all[++count] = $$1; text[$$1] = $$2 } \
-	  END { print "Start here:"; few = split(first, names, " "); for (i = 1; i <= few; i++) show(names[i]); \
-	    print "\nOther commands:"; for (i = 1; i <= count; i++) show(all[i]) }' $(MAKEFILE_LIST)
+	  function show(name, topic) { \
+	    if (!(name in text)) return; \
+	    if (topic != shown) printf "%s%s:\n", shown ? "\n" : "", topic; \
+	    shown = topic; printf "  make %-20s %s\n", name, text[name]; delete text[name] } \
+	  /^##@ / { topic = substr($$0, 5) } \
+	  /^[a-z0-9-]+:.*## / { all[++count] = $$1; text[$$1] = $$2; topicOf[$$1] = topic } \
+	  END { few = split(first, names, " "); for (i = 1; i <= few; i++) show(names[i], "Start here"); \
+	    for (i = 1; i <= count; i++) show(all[i], topicOf[all[i]]) }' $(MAKEFILE_LIST)
+
+##@ Tests without a cluster
 
 # Packages start in this order: a long one at the end would leave a core idle. Many tests wait for servers, so four packages run at once.
 PACKAGES := ./test/history ./test/agent ./agent/... ./test/scenarios/... ./plugin/cmd/root ./...
@@ -93,7 +99,7 @@ test-slow: $(RESTIC) $(VERSITYGW) ## Run the quick and the slow tests, without t
 	$(TEST) -p 4 -timeout 60m $(PACKAGES)
 
 # The slow tests of these packages take most of the time of all.
-SLOWEST := ./agent/volume/... ./function/vald/lifecycle ./internal/transfer ./test/agent ./test/history ./test/scenarios/... ./test/trial
+SLOWEST := ./agent/volume/... ./function/decider/vald/lifecycle ./internal/transfer ./test/agent ./test/history ./test/scenarios/... ./test/trial
 # Each change still gets these of their slow tests. They guard against the worst losses of data.
 RISKIEST := TestAnotherNodeTrustsSyncedIndexes TestSurvivesKills TestLostLengthsAreNotCopied TestRefusalComesBeforeFirstWrite \
   TestRetentionKeepsOtherChromas TestEmptyChromaKeepsBackups TestOnCreateStartsEmptyOnlyOnProof TestKilledRestoreStartsAgain \
@@ -129,6 +135,8 @@ test-race: $(RESTIC) $(VERSITYGW) ## Run the tests under the race detector, exce
 test-race-ci: ## Run the quick tests of the proxy and the gateway under the race detector.
 	CGO_ENABLED=1 $(TEST) -race -short -skip '$(NO_RACE_TESTS)' $(if $(RUN),-run '$(RUN)') ./agent/access ./agent/gateway
 
+##@ Try the product
+
 # The compiler runs for a moment only: with garbage collection from 500 MiB on, it needs a seventh less CPU time.
 .PHONY: demo
 demo: ## Show an upgrade, a refused downgrade, a power failure, an undone deletion and a lost disk. You need no cluster.
@@ -162,6 +170,8 @@ up-test-oldest: ## Run up-test without Docker, with the oldest Kubernetes and He
 down: ## Delete the local cluster.
 	@BIN='$(BIN)' test/support/up.sh down
 
+##@ Check the code
+
 # golangci-lint needs gigabytes of memory, so it runs with the default GOGC.
 .PHONY: lint
 lint: $(BIN)/golangci-lint ## Run golangci-lint, and actionlint on the workflows.
@@ -193,6 +203,8 @@ fuzz: ## Fuzz each parser for FUZZTIME (10s), and print an input that fails.
 	    { git ls-files -z --others "$$folder/testdata/fuzz/$$target" | xargs -0 cat; exit 1; }; \
 	done
 
+##@ Test the package and the plugin
+
 .PHONY: render-test
 render-test: $(addprefix $(BIN)/,crossplane crossplane-core function kubectl-chroma) ## Render the examples with the real Crossplane. UPDATE=1 rewrites the golden files.
 	CROSSPLANE_CLI=$(BIN)/crossplane CROSSPLANE_CORE=$(BIN)/crossplane-core FUNCTION=$(BIN)/function \
@@ -219,6 +231,8 @@ plugin-scale: $(BIN)/etcd $(BIN)/kube-apiserver ## Measure the time and memory o
 
 include package/release.mk
 
+##@ Compare with releases and models
+
 .PHONY: record-release
 record-release: $(BIN)/restic ## Record what COMMIT offers and stores, for the tests in test/releases. It needs Linux and root.
 	go run ./test/releases/record -commit '$(COMMIT)' -restic $(abspath $(BIN)/restic)
@@ -230,11 +244,13 @@ chart-parity: $(BIN)/chart-render ## Compare distributed Chroma with its Helm ch
 
 .PHONY: vald-parity
 vald-parity: ## Compare the schema and the default template of ValdRelease with Vald: CHECKOUT=<checkout of Vald v1.8.0>.
-	VALD_CHECKOUT='$(abspath $(or $(CHECKOUT),$(error Set CHECKOUT to a checkout of Vald)))' $(TEST) -count=1 -run EqualsCheckout ./function/vald/release ./function/vald/config
+	VALD_CHECKOUT='$(abspath $(or $(CHECKOUT),$(error Set CHECKOUT to a checkout of Vald)))' $(TEST) -count=1 -run EqualsCheckout ./function/decider/vald/release ./function/decider/vald/config
 
 .PHONY: sim
 sim: ## Test the function with SIM_ACTIONS (300000) random events in a simulated cluster.
 	SIM_ACTIONS=$(SIM_ACTIONS) SIM_LEAST=$(SIM_LEAST) $(TEST) -count=1 -v -timeout 120m -run TestSimulation ./test/scenarios
+
+##@ Tests on a real cluster
 
 # What a node runs, and what installs the packages on it.
 NODE_TOOLS := etcd kube-apiserver kube-controller-manager kube-scheduler kubelet kube-proxy kubectl coredns network-policies helm crossplane crossplane-core provider-kubernetes
@@ -290,6 +306,8 @@ e2e-soak: ## Kill each component ten times during upgrades.
 e2e-stop: ## Stop a cluster that was kept with E2E_KEEP=1. Set the same E2E_DIR.
 	kill "$$(cat "$${E2E_DIR:?}"/supervisor.pid)"
 
+##@ Test real servers and their data
+
 .PHONY: trial
 trial: ## Test whether a version opens the data of another: FROM=1.4.1 TO=1.5.9. RUNTIME=docker uses container images.
 	go run ./test/trial/cmd -from '$(FROM)' -to '$(TO)' -runtime '$(RUNTIME)'
@@ -336,6 +354,8 @@ $(CACHE)/applications/requirements.txt: test/applications/requirements.txt
 	python3 -m venv --clear $(@D)
 	$(@D)/bin/pip install --quiet --no-deps --requirement $<
 	cp $< $@
+
+##@ Measure
 
 .PHONY: bench-index
 bench-index: ## Compare the build of a vector index with hnswlib. Needs g++ and libhnswlib-dev: RECORDS=100000.

@@ -117,7 +117,7 @@ func TestReleaseIsTheSameEverywhere(t *testing.T) {
 		{`(chromadb/chroma:[\d.]+\d)`, image},
 	}
 	texts := pages(t)
-	for _, pattern := range []string{"examples/*.yaml", "examples/monitoring/*", "package/*.*", "package/cluster/*.yaml", "function/workload/agent.go"} {
+	for _, pattern := range []string{"examples/*.yaml", "examples/monitoring/*", "package/*.*", "package/cluster/*.yaml", "function/shared/workload/agent.go"} {
 		found, err := filepath.Glob(pattern)
 		if err != nil {
 			t.Fatal(err)

@@ -1,3 +1,4 @@
+// Package docs tests the pages: their links, commands and names must exist.
 package docs
 
 import (
@@ -119,6 +120,78 @@ func TestSlowCaseIsReported(t *testing.T) {
 			got := alwaysSlow(t, "", "package p\nfunc TestIt(t *testing.T) { "+tc.body+" }", "TestIt/A")
 			if diff := cmp.Diff(tc.want, got); diff != "" {
 				t.Errorf("-want, +got:\n%s", diff)
+			}
+		})
+	}
+}
+
+// testFile has the tests of a file, each with the texts in it, and the texts of the file's other functions.
+type testFile struct {
+	tests  map[string]map[string]bool
+	others map[string]bool
+}
+
+func readTests(t *testing.T, path string) testFile {
+	t.Helper()
+	parsed, err := parser.ParseFile(token.NewFileSet(), filepath.Join("..", path), nil, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	out := testFile{tests: map[string]map[string]bool{}, others: map[string]bool{}}
+	for _, declared := range parsed.Decls {
+		texts := map[string]bool{}
+		ast.Inspect(declared, func(n ast.Node) bool {
+			if literal, ok := n.(*ast.BasicLit); ok && literal.Kind == token.STRING {
+				if text, err := strconv.Unquote(literal.Value); err == nil {
+					texts[text] = true
+				}
+			}
+			return true
+		})
+		function, ok := declared.(*ast.FuncDecl)
+		if ok && function.Recv == nil && (strings.HasPrefix(function.Name.Name, "Test") || strings.HasPrefix(function.Name.Name, "Fuzz")) {
+			out.tests[function.Name.Name] = texts
+			continue
+		}
+		for text := range texts {
+			out.others[text] = true
+		}
+	}
+	return out
+}
+
+// missing says what of a test's name is not in the file, empty when all is. Its cases are texts in the test itself, or in
+// a table beside it.
+func (f testFile) missing(name string) string {
+	test, steps, _ := strings.Cut(name, "/")
+	texts, found := f.tests[test]
+	if !found {
+		return test
+	}
+	for step := range strings.SplitSeq(steps, "/") {
+		if step != "" && !texts[step] && !f.others[step] {
+			return step
+		}
+	}
+	return ""
+}
+
+func TestMissingTestIsReported(t *testing.T) {
+	file := readTests(t, "docs/promises_test.go")
+	gone := strings.ToUpper("gone") // Not a text of this file.
+	cases := map[string]struct{ reason, name, want string }{
+		"There":       {"The test is there.", "TestMissingTestIsReported", ""},
+		"Case":        {"Its case is there.", "TestMissingTestIsReported/Case", ""},
+		"NoTest":      {"No test has the name.", "Test" + gone, "Test" + gone},
+		"NoCase":      {"The test has no such case.", "TestMissingTestIsReported/" + gone, gone},
+		"OfAnother":   {"The case is one of another test.", "TestEachPromiseHasQuickCase/OfAnother", "OfAnother"},
+		"NoFunction":  {"A function that is no test is none.", "readTests", "readTests"},
+		"CaseOfNoOne": {"Without the test its cases are none.", "Test" + gone + "/Case", "Test" + gone},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			if got := file.missing(tc.name); got != tc.want {
+				t.Errorf("\n%s\nmissing(%q): want %q, got %q", tc.reason, tc.name, tc.want, got)
 			}
 		})
 	}

@@ -18,11 +18,11 @@ import (
 	_ "golang.org/x/crypto/x509roots/fallback"
 
 	"github.com/function-chroma/function-chroma/function/composition"
-	"github.com/function-chroma/function-chroma/function/distributed/checks"
-	"github.com/function-chroma/function-chroma/function/observe"
+	"github.com/function-chroma/function-chroma/function/composition/observe"
+	"github.com/function-chroma/function-chroma/function/decider/distributed/checks"
+	"github.com/function-chroma/function-chroma/function/decider/singlenode"
 	"github.com/function-chroma/function-chroma/function/server"
-	"github.com/function-chroma/function-chroma/function/singlenode"
-	"github.com/function-chroma/function-chroma/function/workload"
+	"github.com/function-chroma/function-chroma/function/shared/workload"
 	"github.com/function-chroma/function-chroma/internal/image"
 	"github.com/function-chroma/function-chroma/internal/settings"
 )

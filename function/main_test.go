@@ -12,7 +12,7 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/health/grpc_health_v1"
 
-	"github.com/function-chroma/function-chroma/function/distributed/checks"
+	"github.com/function-chroma/function-chroma/function/decider/distributed/checks"
 )
 
 // TestServesWithReleasedSettings: an earlier release started with these flags and variables.

@@ -1,5 +1,7 @@
 # The targets of a release. The Makefile includes this file, and sets VERSION and REGISTRY.
 
+##@ Release
+
 # PLATFORMS of the plugin.
 PLATFORMS ?= linux_amd64 linux_arm64 darwin_amd64 darwin_arm64 windows_amd64 windows_arm64
 # Tools of a release. cosign v2.6.6 needs Go 1.27.

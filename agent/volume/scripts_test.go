@@ -30,6 +30,7 @@ func withSHA256(t *testing.T, version string) string {
 	return filepath.Join(folder, version)
 }
 
+// Rows of migrations that would stop the server are converted, or refused with the cause.
 func TestOtherFormOfMigrationsIsServed(t *testing.T) {
 	skip.Slow(t)
 	t.Parallel()

@@ -7,6 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
+// The data of a replaced volume becomes the latest backup, and the abandoned backups stay for a week.
 func TestReplacementIsLatestWithoutWarning(t *testing.T) {
 	lateBackup := func(s *server) func() {
 		s.skew = 8 * time.Hour

@@ -447,6 +447,7 @@ func numbers() []number {
 	return all
 }
 
+// A version that was recorded but never ran allows no upgrade to another product.
 func TestProductChangeNeedsStartedVersion(t *testing.T) {
 	ahead := data(t, "chroma 1.5.9")
 	ahead.Ahead = []v1alpha1.Product{v1alpha1.ProductChroma}

@@ -121,7 +121,7 @@ func Distributed() []Entry {
 			do("To remove them", "kubectl edit chroma <name> -n <namespace>")).
 			because("Each component has its own settings, like spec.distributed.queryService.resources. spec.distributed.version and imageRegistry choose the images."),
 		good(Compared, on(ChartVerified), "The objects of version <version> match Chroma's chart <chart>.").
-			because("function/distributed/chart/differences.yaml lists the few intended differences with their reasons."),
+			because("function/decider/distributed/chart/differences.yaml lists the few intended differences with their reasons."),
 		good(NothingRepaired, on(Repaired), "No component needed a repair."),
 		waiting(WorkQueueRestarted, on(Repaired), "The function restarted the work queue at <time>: it was not ready for three minutes, although its storage worked."),
 		waiting(SysdbLeaderLost, on(Repaired), "The function restarted the sysdb at <time>: a MemberList lacked ready Pods for three minutes, although the sysdb was ready."),

@@ -11,7 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/function-chroma/function-chroma/function/previous"
+	"github.com/function-chroma/function-chroma/function/shared/previous"
 	"github.com/function-chroma/function-chroma/internal/exit"
 )
 

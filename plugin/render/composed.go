@@ -17,8 +17,8 @@ import (
 	netutils "k8s.io/utils/net"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/admission"
-	"github.com/function-chroma/function-chroma/function/gateway"
+	"github.com/function-chroma/function-chroma/function/feature/gateway"
+	"github.com/function-chroma/function-chroma/function/shared/admission"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )

@@ -139,6 +139,7 @@ func TestWatchStartsRebuild(t *testing.T) {
 	stop()
 }
 
+// An agent that fails stops no server, except with spec.access or during a restore.
 func TestFailureStopsNoServer(t *testing.T) {
 	missing := filepath.Join(t.TempDir(), "missing")
 	if status, code := prepare(t, missing, "1.5.9"); status.State != v1alpha1.VolumeNotChecked || code != 0 {

@@ -16,7 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/function-chroma/function-chroma/function/admission"
+	"github.com/function-chroma/function-chroma/function/shared/admission"
 )
 
 // TestPredictedRefusalsEqualAPIServer compares the function's predictions with what the API server says, for random quotas,

@@ -6,7 +6,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/function-chroma/function-chroma/function/distributed/chart"
+	"github.com/function-chroma/function-chroma/function/decider/distributed/chart"
 )
 
 // An addition to a section of a config file, as YAML. Keys that exist are kept, and added to where they are maps.

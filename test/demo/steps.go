@@ -16,6 +16,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/cmd/check"
 	"github.com/function-chroma/function-chroma/plugin/cmd/explain"
 	"github.com/function-chroma/function-chroma/plugin/cmd/history"
+	"github.com/function-chroma/function-chroma/plugin/cmd/restore"
 	"github.com/function-chroma/function-chroma/plugin/cmd/status"
 	"github.com/function-chroma/function-chroma/plugin/cmd/upgrade"
 	"github.com/function-chroma/function-chroma/plugin/factory"
@@ -34,7 +35,7 @@ func steps() []step {
 		{"It is upgraded", upgradeChroma},
 		{"The old file is applied again, and the downgrade is refused", downgrade},
 		{"The power fails, and the index is repaired", powerFailure},
-		{"A job deletes half of the records, and one command brings them back", restore},
+		{"A job deletes half of the records, and one command brings them back", restoreRecords},
 		{"The disk is lost, and a new one has the last writes", lostDisk},
 	}
 }
@@ -146,7 +147,7 @@ func (p *pod) survive(ctx context.Context, d *demo) error {
 	return nil
 }
 
-func restore(ctx context.Context, d *demo) error {
+func restoreRecords(ctx context.Context, d *demo) error {
 	if len(d.running) == 0 {
 		d.say("Skipped: this step also needs a real Chroma server.")
 		return nil

@@ -138,7 +138,7 @@ func TestFunctionTemplate(t *testing.T) {
 // pushFunction builds and pushes a release of the function with one change in its source.
 func (s *scene) pushFunction(version, what, instead string) {
 	s.Helper()
-	folder, source := s.TempDir(), filepath.Join(s.root, "function", "singlenode", "objects", "pod.go")
+	folder, source := s.TempDir(), filepath.Join(s.root, "function", "decider", "singlenode", "objects", "pod.go")
 	text, err := os.ReadFile(source)
 	if err != nil {
 		s.Fatal(err)

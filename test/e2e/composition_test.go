@@ -11,7 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/distributed"
+	"github.com/function-chroma/function-chroma/function/decider/distributed"
 	"github.com/function-chroma/function-chroma/test/e2e/cluster"
 )
 

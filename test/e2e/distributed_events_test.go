@@ -16,7 +16,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/function-chroma/function-chroma/function/distributed"
+	"github.com/function-chroma/function-chroma/function/decider/distributed"
 )
 
 // startLoad runs Chroma's Python client on the node. The result runs a command of distributed_load.py, and returns its complaints.

@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/distributed/chart"
+	"github.com/function-chroma/function-chroma/function/decider/distributed/chart"
 )
 
 // repairAll causes the failures that last until a restart: a garbage collector that missed Postgres, a work queue that started without its

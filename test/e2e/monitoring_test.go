@@ -19,7 +19,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
-	"github.com/function-chroma/function-chroma/function/distributed"
+	"github.com/function-chroma/function-chroma/function/decider/distributed"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 

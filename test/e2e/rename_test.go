@@ -5,7 +5,7 @@ package e2e
 import (
 	"testing"
 
-	"github.com/function-chroma/function-chroma/function/vald/values"
+	"github.com/function-chroma/function-chroma/function/decider/vald/values"
 )
 
 // TestRenameAndMove follows docs/guides/rename.md, and loses the new namespace while the manifest still has its source.

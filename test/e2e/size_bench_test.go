@@ -25,7 +25,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/vald/values"
+	"github.com/function-chroma/function-chroma/function/decider/vald/values"
 	"github.com/function-chroma/function-chroma/test/e2e/cluster"
 	"github.com/function-chroma/function-chroma/test/support/bulk"
 	"github.com/function-chroma/function-chroma/test/support/sample"

@@ -20,7 +20,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/workload"
+	"github.com/function-chroma/function-chroma/function/shared/workload"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 	"github.com/function-chroma/function-chroma/test/support/traffic"
 )

@@ -11,7 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
-	"github.com/function-chroma/function-chroma/function/vald/values"
+	"github.com/function-chroma/function-chroma/function/decider/vald/values"
 )
 
 // TestValdTakeover adopts a running Vald that the Vald Operator has left: it never saves, and its volumes are too small.

@@ -60,6 +60,7 @@ func (with tools) judge(t *testing.T, objects []*unstructured.Unstructured, name
 	return verdict{state, with.flux.judge(t, cmp.Or(composite, written)), reason}
 }
 
+// The health checks for Argo CD and Flux show a refused upgrade, a failed backup and a failed server.
 func TestHealthOfScenarios(t *testing.T) {
 	skip.Slow(t)
 	cases := map[string]verdict{

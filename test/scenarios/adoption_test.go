@@ -7,7 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/previous"
+	"github.com/function-chroma/function-chroma/function/shared/previous"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -43,6 +43,7 @@ func TestForeignPVCIsUnchanged(t *testing.T) {
 	}
 }
 
+// If an existing PVC has no recorded version, the version is unknown until a user declares it.
 func TestForeignPVCNeedsDeclaredVersion(t *testing.T) {
 	w := newWorld(t, nil)
 	w.apply(foreign(handedOver(), nil))
@@ -62,6 +63,7 @@ func TestForeignPVCNeedsDeclaredVersion(t *testing.T) {
 	}
 }
 
+// Delete adds an owner reference that is not a controller, Retain removes it, and both follow the spec.
 func TestDeletionPolicyIsOwnerReference(t *testing.T) {
 	skip.Variant(t)
 	w := newWorld(t, nil)

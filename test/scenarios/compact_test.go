@@ -65,6 +65,7 @@ func (w *world) forgetStatus() {
 	w.settle()
 }
 
+// A request restarts the server at most once, and is not repeated after a restart or a lost status.
 func TestCompactIsNeverRepeated(t *testing.T) {
 	skip.Variant(t)
 	w := ready(t, image159)
@@ -130,6 +131,7 @@ func agentWith(code int32, status *chroma.VolumeStatus) func(types.UID, []string
 	}
 }
 
+// If the agent is too old, fails or is missing, the request ends, and the condition says why.
 func TestCompactEndsWithoutAnswer(t *testing.T) {
 	skip.Slow(t)
 	crashes := func(w *world) { w.Agent = agentWith(2, nil) }

@@ -104,6 +104,7 @@ func TestPVCRecordOutranksRestoredStatus(t *testing.T) {
 	}
 }
 
+// An older function that cannot read the version record keeps all objects and starts no server.
 func TestOlderSchemaKeepsEverything(t *testing.T) {
 	r := newRun(t, 1, realFunction)
 	r.newer = true

@@ -112,6 +112,7 @@ func (d deed) begin(t *testing.T, n int) (*run, []int) {
 	return r, changing
 }
 
+// A crash after any single write loses nothing.
 func TestCrashAfterEachWrite(t *testing.T) {
 	t.Parallel()
 	skip.Slow(t)

@@ -35,6 +35,8 @@ func (w *world) edit(image string) {
 	w.settle()
 }
 
+// If the new image has no exact version, the version of the data is unknown. The status has the code of this incident. The running Pod
+// stays. A declaration of the version with the code ends this incident. Then the function replaces the edited Pod.
 func TestManualEditToUnversionedImage(t *testing.T) {
 	skip.Variant(t)
 	w := ready(t, image158)
@@ -184,6 +186,7 @@ func TestEditOfRejectedPodCounts(t *testing.T) {
 	w.want("demo", finding.UpgradeBlocked, metav1.ConditionTrue, finding.DowngradeChangesFormat)
 }
 
+// A later incident has another code, even if the same image appears again.
 func TestIncidentCodesDiffer(t *testing.T) {
 	skip.Variant(t)
 	w := ready(t, image158)
@@ -213,6 +216,7 @@ func TestUnversionedImageAgainIsNewIncident(t *testing.T) {
 	}
 }
 
+// If an image of VecturaDB without a version ran last, the user must declare the version of VecturaDB.
 func TestVecturaDBWithoutVersion(t *testing.T) {
 	skip.Variant(t)
 	w := ready(t, image159)
@@ -296,6 +300,7 @@ func TestManualDowngradeReplacesPod(t *testing.T) {
 	}
 }
 
+// An edit to another product, or to a version without a listed upgrade, is also an incident.
 func TestManualEditToOtherProduct(t *testing.T) {
 	skip.Variant(t)
 	w := ready(t, image159)
@@ -303,6 +308,7 @@ func TestManualEditToOtherProduct(t *testing.T) {
 	w.want("demo", finding.UpgradeBlocked, metav1.ConditionTrue, finding.DataVersionUnknown)
 }
 
+// An edit back to the wanted image is also an incident, if the function could not see which image ran in between.
 func TestWantedImageAfterRestartIsIncident(t *testing.T) {
 	skip.Variant(t)
 	w := ready(t, image159)
@@ -335,6 +341,7 @@ func TestWebhookAddsDigest(t *testing.T) {
 	}
 }
 
+// A digest without a tag makes the version unknown.
 func TestWebhookRemovesTag(t *testing.T) {
 	skip.Variant(t)
 	w := newWorld(t, nil)
@@ -344,6 +351,7 @@ func TestWebhookRemovesTag(t *testing.T) {
 	w.want("demo", finding.UpgradeBlocked, metav1.ConditionTrue, finding.DataVersionUnknown)
 }
 
+// If the version changes, the reason is ImageRewritten, and the record has the higher version.
 func TestWebhookChangesVersion(t *testing.T) {
 	skip.Variant(t)
 	w := newWorld(t, nil)

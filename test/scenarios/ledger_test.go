@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/previous"
+	"github.com/function-chroma/function-chroma/function/shared/previous"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
@@ -62,6 +62,7 @@ func TestRecordPrecedesPod(t *testing.T) {
 	}
 }
 
+// A separate Object writes the annotations, so that a refused size does not block the record.
 func TestOnlyLedgerObjectWritesRecord(t *testing.T) {
 	skip.Variant(t)
 	w := ready(t, image158)

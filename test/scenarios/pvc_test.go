@@ -142,6 +142,7 @@ func TestRecreatedChromaUsesRecoveryImage(t *testing.T) {
 	}
 }
 
+// A Chroma can be deleted and created again at once, with the provider up and down, with Retain and Delete.
 func TestDeleteAndCreateAtOnce(t *testing.T) {
 	skip.Slow(t)
 	for _, policy := range []chroma.PVCDeletionPolicy{chroma.PVCRetain, chroma.PVCDelete} {
@@ -321,6 +322,7 @@ func TestSuccessorAdoptsOrphans(t *testing.T) {
 	}
 }
 
+// The PVC grows with storage.size if its StorageClass allows it, and never shrinks.
 func TestPVCExpansion(t *testing.T) {
 	w := ready(t, image159)
 	sized := func(size string) *unstructured.Unstructured {

@@ -104,6 +104,7 @@ func TestPVCWithoutVolumeExplainsFix(t *testing.T) {
 	}
 }
 
+// While the PVC is being deleted, the function replaces and starts nothing, and the condition says to copy the data first.
 func TestDeletedPVCExplainsCopy(t *testing.T) {
 	w := ready(t, image159)
 	w.must(w.Delete(kindPVC, namespace, "demo-1", metav1.DeletePropagationBackground))
@@ -113,6 +114,7 @@ func TestDeletedPVCExplainsCopy(t *testing.T) {
 	w.says(finding.UpgradeBlocked, "To copy the data now: kubectl cp -n default demo-1:/data demo-data")
 }
 
+// The function never force-deletes a Pod on a lost node. It waits, and the condition lists the options.
 func TestLostNodeIsExplained(t *testing.T) {
 	skip.Slow(t)
 	w := ready(t, image159)

@@ -60,6 +60,7 @@ func TestManualEditsAreUndone(t *testing.T) {
 	}
 }
 
+// While a Pod runs, the ConfigMap has the configuration that its server was started with.
 func TestDeletedConfigMapIsRestored(t *testing.T) {
 	skip.Variant(t)
 	w := ready(t, image159)

@@ -89,6 +89,7 @@ func TestStalledServerRestartsOnce(t *testing.T) {
 	}
 }
 
+// The server stays without such a request, or if the next Pod could not repair the volume. DataIntact says why.
 func TestStalledServerStaysWithoutRequest(t *testing.T) {
 	w := ready(t, image159)
 	w.did(w.stall(false))

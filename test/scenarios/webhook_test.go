@@ -37,6 +37,7 @@ func (w *world) podsCreated() int {
 	return created
 }
 
+// If a webhook changes the image, the function checks the repository of the wanted image, and the version of the admitted image.
 func TestAllowListChecksWantedImage(t *testing.T) {
 	skip.Variant(t)
 	w := newWorld(t, nil)
@@ -62,6 +63,7 @@ func TestAllowListChecksWantedImage(t *testing.T) {
 	w.want("demo", finding.UpgradeBlocked, metav1.ConditionTrue, finding.Downgrade)
 }
 
+// The recovery image is the image that the user wanted, not the image that a webhook made of it.
 func TestRecoveryImageIsWantedImage(t *testing.T) {
 	skip.Variant(t)
 	w := newWorld(t, nil)
@@ -96,6 +98,7 @@ func TestWebhookOnCreateKeepsPod(t *testing.T) {
 	}
 }
 
+// A webhook can also change the image of an existing Pod. The function records it, and the Pod stays.
 func TestWebhookOnUpdateIsRecorded(t *testing.T) {
 	skip.Variant(t)
 	w := newWorld(t, nil)

@@ -10,8 +10,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	networkingv1 "k8s.io/api/networking/v1"
 
-	"github.com/function-chroma/function-chroma/function/access"
-	"github.com/function-chroma/function-chroma/function/gateway"
+	"github.com/function-chroma/function-chroma/function/feature/gateway"
+	"github.com/function-chroma/function-chroma/function/shared/access"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
 )
 

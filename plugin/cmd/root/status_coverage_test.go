@@ -25,19 +25,19 @@ func unseen() map[finding.Reason]string {
 		finding.RestoreRefused:           "it takes a restore through the API, and is tested in test/scenarios/backups",
 		finding.RestoreCancelled:         "it takes a restore through the API, like RestoreRefused",
 		finding.KeptData:                 "it is good news like StartedEmpty, and is tested in test/scenarios",
-		finding.BackupOverdue:            "it takes more than the hour of a scenario, and is tested in function/singlenode",
+		finding.BackupOverdue:            "it takes more than the hour of a scenario, and is tested in function/decider/singlenode",
 		finding.BackupInvalid:            "the API server refuses such a spec, so it is tested in function/composition",
 		finding.BackupNeedsLocalVald:     "it takes a Vald with backups, which vald_backup_lint_test.go shows",
 		finding.BackupCannotReachVald:    "it takes a Vald with backups, like BackupNeedsLocalVald",
 		finding.AccessNeedsSecrets:       "the simulator mounts every volume",
 		finding.VolumeNotMounted:         "it takes the kubelet's events, which TestStatusOfUnmountedVolume adds",
-		finding.IPv6Unsupported:          "the simulator's Pods have no addresses, so it is tested in function/distributed",
+		finding.IPv6Unsupported:          "the simulator's Pods have no addresses, so it is tested in function/decider/distributed",
 		finding.ClaimRequired:            "it is of an XChroma that has no claim, and status knows Chromas by their claim",
-		finding.PostgresUnavailable:      "it takes a check that has passed, and is tested in function/distributed and with the real servers",
+		finding.PostgresUnavailable:      "it takes a check that has passed, and is tested in function/decider/distributed and with the real servers",
 		finding.ObjectStorageUnavailable: "it takes a check that has passed, like PostgresUnavailable",
 		finding.PostgresOutdated:         "it takes a Postgres that answers, like PostgresNewer",
 		finding.BucketOutdated:           "it takes a Postgres that answers, like PostgresNewer",
-		finding.PostgresNewer:            "it takes a Postgres that answers, and is tested where one runs: in function/distributed/checks",
+		finding.PostgresNewer:            "it takes a Postgres that answers, and is tested where one runs: in function/decider/distributed/checks",
 	}
 }
 

@@ -12,8 +12,8 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
-	"github.com/function-chroma/function-chroma/function/backup"
-	"github.com/function-chroma/function-chroma/function/vald/restarts"
+	"github.com/function-chroma/function-chroma/function/decider/vald/restarts"
+	"github.com/function-chroma/function-chroma/function/feature/backup"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/words"

@@ -9,7 +9,7 @@ func excuses() map[string]string {
 		servers  = "it needs the servers of distributed Chroma. Other tests use the answers that it has recorded"
 	)
 	return map[string]string{
-		"TestRecorded":                         chart, // In function/distributed/chart and in test/chartparity.
+		"TestRecorded":                         chart, // In function/decider/distributed/chart and in test/chartparity.
 		"TestAPIServerAcceptsRecordedReleases": operator,
 		"TestBuildEqualsRecordings":            operator,
 		"TestRecordedFailures":                 operator,

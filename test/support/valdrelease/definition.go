@@ -8,7 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
-	"github.com/function-chroma/function-chroma/function/vald/release"
+	"github.com/function-chroma/function-chroma/function/decider/vald/release"
 )
 
 // Definition of ValdRelease. An API server refuses and prunes the same values as with the definition of Vald's Helm operator.

@@ -1,0 +1,48 @@
+package distributed_test
+
+import (
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	appsv1 "k8s.io/api/apps/v1"
+
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/decider/distributed"
+	"github.com/function-chroma/function-chroma/function/shared/reconcile"
+	"github.com/function-chroma/function-chroma/test/support/skip"
+)
+
+func TestBacklogFollowsMemory(t *testing.T) {
+	skip.Slow(t)
+	c := running(t, "93652ec")
+	c.with.Agent.Image = "agent:1"
+	spec := c.xr["spec"].(map[string]any)
+	spec["gateway"] = map[string]any{}
+	large := map[string]any{"resources": map[string]any{"limits": map[string]any{"memory": "8Gi"}}}
+	for _, step := range []struct {
+		field string
+		value any
+		// want is the limit of the gateway.
+		want    string
+		forCopy int
+	}{
+		{"version", "93652ec", "", 0},
+		{"profile", "Production", "16777216", 16 << 20},
+		{"compactionService", large, "50331648", 48 << 20},
+		{"version", "0000000", "50331648", 16 << 20},
+	} {
+		spec["distributed"].(map[string]any)[step.field] = step.value
+		c.converge()
+		got := map[string]string{}
+		pod := reconcile.Convert[appsv1.Deployment](c.observed[v1alpha1.RoleGateway].Object).Spec.Template.Spec
+		for _, variable := range pod.Containers[0].Env {
+			got[variable.Name] = variable.Value
+		}
+		if diff := cmp.Diff(step.want, got["COMPACTOR_BACKLOG"]); diff != "" {
+			t.Errorf("%s %v: -want, +got:\n%s", step.field, step.value, diff)
+		}
+		if got := distributed.Backlog(*reconcile.Convert[v1alpha1.ChromaSpec](spec)); got != step.forCopy {
+			t.Errorf("%s %v: want %d bytes for a copy, got %d", step.field, step.value, step.forCopy, got)
+		}
+	}
+}

@@ -1,0 +1,59 @@
+package chart_test
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"sigs.k8s.io/yaml"
+
+	"github.com/function-chroma/function-chroma/function/decider/distributed/chart"
+	"github.com/function-chroma/function-chroma/function/decider/distributed/chart/v52ce844"
+)
+
+// TestGolden compares the SHA-256 of each object with the golden file, because one changed byte can restart Pods after an upgrade.
+// UPDATE=1 writes the file. To see what changed, compare the output of kubectl chroma render -f examples/distributed.yaml.
+func TestGolden(t *testing.T) {
+	for _, version := range known() {
+		if version.Commit == v52ce844.Previous().Commit {
+			continue // It has the objects of 52ce844.
+		}
+		folder := filepath.Join("testdata", version.Commit)
+		t.Run(version.Commit, func(t *testing.T) {
+			values := derive(t, version, readChroma(t, filepath.Join(folder, "chroma.yaml")))
+			values.Checksums = chart.Checksums{
+				Postgres: chart.CredentialsChecksum("uid", "chroma", "s3cret"),
+				S3:       chart.CredentialsChecksum("uid", "AKIA", "key"),
+			}
+			var hashes strings.Builder
+			for _, object := range version.Objects(values) {
+				text, err := yaml.Marshal(object.Manifest)
+				if err != nil {
+					t.Fatal(err)
+				}
+				fmt.Fprintf(&hashes, "%x %s\n", sha256.Sum256(text), object.Role)
+			}
+			golden(t, filepath.Join(folder, "hashes.txt"), hashes.String())
+		})
+	}
+}
+
+func golden(t *testing.T, path, got string) {
+	t.Helper()
+	if os.Getenv("UPDATE") != "" {
+		if err := os.WriteFile(path, []byte(got), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	want, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(string(want), got); diff != "" {
+		t.Errorf("\n%s: -want, +got:\n%s", path, diff)
+	}
+}

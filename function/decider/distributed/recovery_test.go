@@ -1,0 +1,163 @@
+package distributed_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/decider/distributed"
+	"github.com/function-chroma/function-chroma/function/decider/distributed/chart"
+	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/skip"
+)
+
+// Nobody else deletes a Job that kubectl delete --cascade=orphan left, and its template cannot change.
+func TestOrphanedJobIsAdoptedUnchanged(t *testing.T) {
+	before := running(t, "52ce844")
+	orphan := before.observed[job]
+	orphan.SetOwnerReferences(nil)
+
+	c := newCluster(t, "52ce844")
+	c.others["Job/orphan"] = orphan
+	for range 4 { // ServiceAccount, Roles, RoleBindings, Job.
+		c.pass()
+	}
+	if !c.has(job) || url(c) != url(before) {
+		t.Fatalf("the orphan is taken as it is, got %v", c.condition(finding.ServerReady))
+	}
+	delete(c.others, "Job/orphan")
+	for range 20 {
+		if c.pass(); c.last.Ready {
+			return
+		}
+		c.settle()
+	}
+	t.Errorf("the system gets ready, got %v", c.condition(finding.ServerReady))
+}
+
+func TestUpdateWithForeignConfigMapKey(t *testing.T) {
+	skip.Slow(t)
+	c := running(t, "93652ec")
+	c.spec()["version"] = "52ce844"
+	for range 20 {
+		for role, object := range c.observed {
+			if strings.HasPrefix(role, "configmap-") {
+				_ = unstructured.SetNestedField(object.Object, "of another user", "data", "notes")
+			}
+		}
+		c.pass()
+		c.settle()
+	}
+	if got := c.status().Version; got != "52ce844" {
+		t.Errorf("the update goes through, got version %q, %v", got, c.condition(finding.ServerReady))
+	}
+}
+
+// The fn-consumers of 93652ec are no members. Restarting the sysdb would not list them.
+func TestVersionWithoutMemberList(t *testing.T) {
+	c := running(t, "93652ec")
+	c.spec()["version"] = "52ce844"
+	c.held[workloadRole(chart.LogService)] = true
+	for range 4 {
+		c.pass()
+		c.settle()
+		_ = unstructured.SetNestedSlice(c.others["MemberList/fn-consumer-memberlist"].Object, []any{}, "spec", "members")
+	}
+	for range 5 {
+		c.after(time.Minute)
+	}
+	if got := c.condition(finding.Repaired); got.Reason != finding.NothingRepaired {
+		t.Errorf("nothing is repaired, got %+v", got)
+	}
+}
+
+func TestWorkQueueStuckAfterRestart(t *testing.T) {
+	c := running(t, "52ce844")
+	role := workloadRole(chart.WorkQueue)
+	c.unready(role, workQueuePod)
+	_ = unstructured.SetNestedField(c.observed[role].Object, "after", "status", "updateRevision")
+	labels := c.others[workQueuePod].GetLabels()
+	labels["controller-revision-hash"] = "before"
+	c.others[workQueuePod].SetLabels(labels)
+	c.pass()
+	if got := c.condition(finding.ServerReady); got.Reason == finding.RolloutStuck {
+		t.Errorf("the repair comes by itself, got %+v", got)
+	}
+	at := c.now.Add(time.Minute).Format(time.RFC3339)
+	c.xr["status"].(map[string]any)["repairs"] = map[string]any{chart.WorkQueue: map[string]any{
+		"unreadySince": c.now.Format(time.RFC3339), "restarted": at, "reason": string(finding.WorkQueueRestarted),
+	}}
+	annotations := c.observed[role].GetAnnotations()
+	annotations[v1alpha1.Group+"/restarted-at"] = at
+	c.observed[role].SetAnnotations(annotations)
+	c.pass()
+	if got := c.condition(finding.ServerReady); got.Reason != finding.RolloutStuck || !strings.Contains(got.Message, "kubectl delete pod work-queue-service-0 -n vectors") {
+		t.Errorf("it names the Pod and the command, got %+v", got)
+	}
+}
+
+func TestRefusedSpecIsReconciledEachMinute(t *testing.T) {
+	c := newCluster(t, "52ce844")
+	c.checks = distributed.Checks{}
+	c.spec()["version"] = "fffffff"
+	c.pass()
+	if got := c.last.TTL; got != time.Minute {
+		t.Errorf("a refused spec waits for a user, got %s, %+v", got, c.condition(finding.ServerReady))
+	}
+}
+
+func TestXChromaWithoutClaim(t *testing.T) {
+	c := newCluster(t, "52ce844")
+	c.xr["kind"] = v1alpha1.KindXChroma
+	for range 3 {
+		c.pass()
+	}
+	if got := c.condition(finding.ServerReady); got.Reason != finding.ClaimRequired || len(c.observed) > 0 {
+		t.Errorf("nothing is composed, got %v, %+v", roles(c), got)
+	}
+}
+
+func TestDeletedAccountIsCreatedAgain(t *testing.T) {
+	c := running(t, "52ce844")
+	delete(c.observed, "serviceaccount-sysdb-serviceaccount")
+	before := len(c.observed)
+	c.pass()
+	if len(c.observed) != before+1 || !c.last.Ready {
+		t.Errorf("the account is made again beside %d objects, got %d, %+v", before, len(c.observed), c.condition(finding.ServerReady))
+	}
+}
+
+func TestEventsOfClaimBackedXR(t *testing.T) {
+	c := running(t, "52ce844")
+	c.spec()["frontend"] = map[string]any{"replicas": 3}
+	c.synced("Unsynced resources: deployment-rust-frontend-service")
+	c.xr["kind"] = v1alpha1.KindXChroma
+	request := c.request(c.last.Requirements)
+	request.ClaimBacked = true
+	request.XR.SetNamespace("") // It is cluster-scoped.
+	answer, err := distributed.Decide(request, c.checks)
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.last = answer
+	if got := c.condition(finding.UpgradeBlocked); !strings.Contains(got.Message, "kubectl events --for=xchroma.chroma.chromadotnet.org/demo -n default") {
+		t.Errorf("the command finds them, got %+v", got)
+	}
+}
+
+func TestInvalidWriteWaitsForRetry(t *testing.T) {
+	c := running(t, "52ce844")
+	c.synced("Unsynced resources: role-lease-watcher, role-pod-watcher, and service-sysdb")
+	c.pass()
+	var got []string
+	for _, retry := range c.status().Retries {
+		got = append(got, retry.Role)
+	}
+	if diff := cmp.Diff([]string{"role-lease-watcher", "role-pod-watcher", "service-sysdb"}, got); diff != "" {
+		t.Errorf("each waits for its next try: -want, +got:\n%s", diff)
+	}
+}

@@ -1,0 +1,87 @@
+package distributed
+
+import (
+	"maps"
+
+	batchv1 "k8s.io/api/batch/v1"
+
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/decider/distributed/chart"
+	"github.com/function-chroma/function-chroma/function/shared/nodes"
+	"github.com/function-chroma/function-chroma/function/shared/protocol"
+	"github.com/function-chroma/function-chroma/function/shared/reconcile"
+	parts "github.com/function-chroma/function-chroma/function/shared/workload"
+)
+
+// The names of the questions.
+const (
+	askPostgresSecret = "secret-postgres"
+	askBucketSecret   = "secret-object-storage"
+	askMigrationPods  = "pods-migration"
+	askPodsPrefix     = "pods-"
+)
+
+func askName(role string) string      { return "name-" + role }
+func askPods(component string) string { return askPodsPrefix + component }
+func askList(component string) string { return "memberlist-" + component }
+
+// requiredKind and apiVersion of the object that has the name of an object of the chart.
+func requiredKind(object chart.Object) (kind, apiVersion string) {
+	if object.Kind == chart.KindMemberList {
+		return protocol.ObjectKind, protocol.ObjectAPIVersion
+	}
+	return object.Kind, object.APIVersion
+}
+
+// requirements of the next call. They depend only on what is observed, so that the second call of a reconciliation asks
+// for the same as the first. Only the Nodes of Pods that are not ready need a third call.
+func (s system) requirements() map[string]reconcile.Requirement {
+	out := map[string]reconcile.Requirement{}
+	spec := s.chroma.Spec.Distributed
+	if s.Namespace == "" || spec == nil {
+		return out
+	}
+	ask := func(question, apiVersion, kind, name string, labels map[string]string) {
+		out[question] = reconcile.Requirement{APIVersion: apiVersion, Kind: kind, Namespace: s.Namespace, Name: name, Labels: labels}
+	}
+	for question, secret := range map[string]*v1alpha1.SecretReference{
+		askPostgresSecret: &spec.Postgres.CredentialsSecret, askPostgresCA: spec.Postgres.CASecret,
+		askBucketSecret: &spec.ObjectStorage.S3.CredentialsSecret, askBucketCA: spec.ObjectStorage.S3.CASecret,
+	} {
+		if secret != nil && secret.Name != "" {
+			ask(question, "v1", "Secret", secret.Name, nil)
+		}
+	}
+	maps.Copy(out, nodes.Questions(s.unreadyPods()...))
+	maps.Copy(out, s.door.questions(s.writes))
+	maps.Copy(out, s.backups.Questions(s.writes))
+	if s.chroma.Spec.Access != nil || s.chroma.Spec.Backup != nil {
+		maps.Copy(out, parts.AgentQuestions(s.Settings.Agent))
+	}
+
+	// The ServiceAccounts come first: they show whether another Chroma has the namespace.
+	ours := s.live(namespaceRole()) != nil
+	for _, object := range s.objects {
+		if s.Observed[object.Role] == nil && (ours || object.Kind == chart.KindServiceAccount) {
+			kind, apiVersion := requiredKind(object)
+			ask(askName(object.Role), apiVersion, kind, object.Name, nil)
+		}
+	}
+	for _, component := range s.layout.Components {
+		// The copy that an Object has of its MemberList can be ten minutes old.
+		if component.MemberList != "" && ours {
+			ask(askList(component.Name), chart.MemberListAPIVersion, chart.KindMemberList, component.MemberList, nil)
+		}
+		// A work queue that restarts wants no Pod: without the second condition it would count as rolled out.
+		observed, exists := s.workloads[component.Name]
+		wasLost := component.Name == chart.SysDB && s.chroma.Status.Repairs[chart.Frontend].UnreadySince != nil
+		if exists && (wasLost || component.MemberList != "" || observed.replicas() == 0 || !observed.rolledOut()) {
+			ask(askPods(component.Name), "v1", "Pod", "", map[string]string{"app": component.Workload})
+		}
+	}
+	// Neither migrated nor done: they depend on the check of Postgres, which can answer between the two calls.
+	if job := s.data.job(); job != nil && !jobHas(job, batchv1.JobComplete) {
+		ask(askMigrationPods, "v1", "Pod", "", map[string]string{"batch.kubernetes.io/job-name": job.GetName()})
+	}
+	return out
+}

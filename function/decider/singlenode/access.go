@@ -1,0 +1,92 @@
+package singlenode
+
+import (
+	"fmt"
+	"path"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/decider/singlenode/objects"
+	"github.com/function-chroma/function-chroma/function/feature/gateway"
+	"github.com/function-chroma/function-chroma/function/shared/access"
+	"github.com/function-chroma/function-chroma/function/shared/protocol"
+	"github.com/function-chroma/function-chroma/function/shared/workload"
+	"github.com/function-chroma/function-chroma/internal/finding"
+)
+
+// With spec.access, the agent is a proxy in front of the server, and checks the tokens of clients. The server listens
+// on localhost only. So without the agent, nobody can reach the server.
+
+// withoutAccess says why a new Pod could not control the access. None: it could, or need not.
+func (w world) withoutAccess() finding.Finding {
+	agent, failed := w.settings.Agent, w.memory.refusals.agent
+	known := w.answered(workload.AgentQuestions(agent))
+	switch {
+	case w.chroma.Spec.Access == nil:
+		return finding.Finding{}
+	case agent.Disabled:
+		return finding.New(finding.AccessNeedsAgent, nil)
+	case agent.Unavailable(): // As in the plugin. The Pod then has no agent, and nobody could reach its server.
+		return finding.Finding{}
+	case !known:
+		return finding.New(finding.Observing, nil)
+	case w.agent().Image == "":
+		return finding.Finding{Reason: finding.AccessNeedsAgent, Detail: "The function does not know its own image."}
+	// Only a restart by a user tries the same image again.
+	case w.pod != nil && !w.pod.hasAgent() && failed.Refused != "" &&
+		path.Base(failed.Refused) == path.Base(w.agent().Image):
+		return finding.Finding{
+			Reason: finding.AccessNeedsAgent,
+			Detail: failed.Message + " The next restart of the server tries it again.",
+		}
+	}
+	return finding.Finding{}
+}
+
+// accessState says what keeps a Pod with access control from starting. None: nothing does.
+func (w world) accessState() finding.Finding {
+	if w.chroma.Spec.Access == nil || protocol.Ended(w.pod.Pod) || w.pod.refusedByAgent() {
+		return finding.Finding{}
+	}
+	if failure := w.pod.agentFailure(w.filling, w.Now); failure != "" {
+		return finding.Finding{Reason: finding.AccessNeedsAgent, Detail: failure}
+	}
+	// Without the proxy, the probes do not reach the server.
+	if watch := statusOf(w.pod.Status.ContainerStatuses, objects.Watch); watch != nil && !w.pod.isReady() {
+		if found := findingOf(*watch); watch.State.Running == nil && !found.None() {
+			return finding.Finding{
+				Reason: finding.AccessNeedsAgent,
+				Detail: fmt.Sprintf("The agent does not run (%s).", found.Reason),
+			}
+		}
+	}
+	return finding.Finding{}
+}
+
+// servedAccess is that of the Pod if there is one, because the function can hold back a change of the spec.
+func (w world) servedAccess() *chroma.Access {
+	if w.pod != nil {
+		return access.Of(w.pod.Pod)
+	}
+	return w.chroma.Spec.Access
+}
+
+// endpoint for clients.
+func (w world) endpoint() string {
+	return access.URL(chroma.Endpoint(w.chroma.GetName(), w.chroma.GetNamespace()), w.servedAccess())
+}
+
+func (w world) restrictsClients() bool {
+	return w.chroma.Spec.Access != nil && len(w.chroma.Spec.Access.AllowFrom) > 0
+}
+
+// networkPolicy for the peers that the spec allows.
+func (w world) networkPolicy() protocol.Resource {
+	if !w.restrictsClients() {
+		return protocol.Resource{Role: chroma.RoleNetworkPolicy, Policy: protocol.Delete}
+	}
+	manifest := access.NetworkPolicy(w.chroma.GetName(), w.chroma.GetNamespace(), w.chroma.Spec.Access.AllowFrom)
+	if w.gateway.MayRun() {
+		manifest = gateway.CoverGateway(manifest)
+	}
+	return protocol.Applied(chroma.RoleNetworkPolicy, manifest)
+}

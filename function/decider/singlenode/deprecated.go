@@ -1,0 +1,77 @@
+package singlenode
+
+import (
+	"cmp"
+
+	"k8s.io/utils/ptr"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/feature"
+	"github.com/function-chroma/function-chroma/function/shared/ledger"
+	"github.com/function-chroma/function-chroma/function/shared/protocol"
+	"github.com/function-chroma/function-chroma/internal/compatibility"
+	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/internal/image"
+	"github.com/function-chroma/function-chroma/internal/report"
+)
+
+// This file converts what earlier releases have left, so that no decision knows about releases.
+// Package pvc does the same for the Objects that write the PVC.
+
+func (w *world) convertEarlierReleases() {
+	w.writers = w.readWriters()
+	if stored := w.memory.volume; stored != nil && stored.State == chroma.VolumeEmpty {
+		keepsLog := ptr.Deref(ptr.Deref(w.chroma.Spec.Storage, chroma.Storage{}).KeepLog, true)
+		w.memory.volume = unlessUnprotected(stored, w.lastReadyVersion(), keepsLog)
+	}
+}
+
+// acceptancesIn returns the values with which a user accepts another PVC.
+func acceptancesIn(annotations map[string]string) []string {
+	return []string{
+		annotations[chroma.AnnotationAcceptPVC],
+		annotations[chroma.AnnotationAcceptClaim], //nolint:staticcheck // It keeps working.
+	}
+}
+
+// retireFormerObjects returns the part of the Objects with which the first release wrote the PVC.
+func (a assessment) retireFormerObjects() feature.Result {
+	var result feature.Result
+	if a.writers.HasStrayOwner() && a.Obstacle(chroma.RolePVC) == protocol.None {
+		result.TTL = ttlChanging
+	}
+	if !a.versions.Record.Newer() {
+		result.Resources = a.volume.FormerObjects()
+	}
+	return result
+}
+
+// lastReadyVersion returns the version of the last ready image, zero if it has none. The spec may ask for another
+// product by now.
+func (w world) lastReadyVersion() compatibility.Version {
+	ready, allowed := w.memory.readyImage, w.settings.Images.Allowed
+	last, refused := image.Resolve(ready, "", allowed)
+	if refused.Reason == finding.UnknownProduct {
+		product := cmp.Or(
+			ptr.Deref(w.memory.readySpec.spec, chroma.ChromaSpec{}).Product,
+			ptr.Deref(w.memory.record, ledger.Record{}).Last,
+		)
+		last, _ = image.Resolve(ready, product, allowed)
+	}
+	return last.Version
+}
+
+// unlessUnprotected corrects an older agent, which calls every new volume Empty, although this state promises
+// protection.
+func unlessUnprotected(status *chroma.VolumeStatus, version compatibility.Version, keepsLog bool) *chroma.VolumeStatus {
+	if status.State != chroma.VolumeEmpty {
+		return status
+	}
+	var older report.Risk
+	if version.Format().Migrations.Sparse && !status.SparseReady {
+		older = report.Unprotected(
+			"The agent that prepared the volume is of an older release, which does not protect " + version.Title() + ".",
+		)
+	}
+	return new(report.UnlessAtRisk(*status, report.UnknownFormat(version), older, report.UnkeptLog(keepsLog)))
+}

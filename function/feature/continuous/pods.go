@@ -1,0 +1,97 @@
+package continuous
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/shared/protocol"
+	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/internal/report"
+)
+
+// crashMemory is how long a crash or an eviction explains a delay. A full backup can take minutes to crash again.
+const crashMemory = 15 * time.Minute
+
+// Saved returns the full backups that the Pods have reported.
+func (b Backup) Saved() (saved []*chroma.BackupStatus) {
+	for _, pod := range b.pods {
+		if events, _ := eventsOf(pod); events.Backup != nil && events.Backup.Snapshot != "" && b.owns(pod) {
+			saved = append(saved, events.Backup)
+		}
+	}
+	return saved
+}
+
+// owns says whether a Pod is not that of an earlier Chroma with the same name.
+func (b Backup) owns(pod corev1.Pod) bool {
+	return slices.ContainsFunc(pod.Spec.Containers, func(container corev1.Container) bool {
+		if container.Name != chroma.ContainerContinuous {
+			return false
+		}
+		command, _ := arguments.Parse[arguments.Continuous](container.Args) // Other arguments have no UID.
+		return command.UID == string(b.Full.UID)
+	})
+}
+
+// AwaitsPod says whether the spec wants a Pod that no quota counts yet.
+func (b Backup) AwaitsPod() bool { return b.Wanted() && b.activePod() == nil }
+
+// activePod returns the newest Pod that stays, or nil.
+func (b Backup) activePod() (active *corev1.Pod) {
+	for _, pod := range b.pods {
+		stays := pod.DeletionTimestamp == nil && !protocol.Ended(&pod) && b.owns(pod)
+		if stays && (active == nil || active.CreationTimestamp.Before(&pod.CreationTimestamp)) {
+			active = &pod
+		}
+	}
+	return active
+}
+
+// eventsOf returns the last report of a Pod with its time.
+func eventsOf(pod corev1.Pod) (events report.ContinuousEvents, at time.Time) {
+	ended := protocol.Terminated(protocol.ContainerStatus(pod, chroma.ContainerAnnounce))
+	if ended == nil || json.Unmarshal([]byte(ended.Message), &events) != nil {
+		return report.ContinuousEvents{}, at
+	}
+	// A Pod keeps its agent after an upgrade. That of 7fd5bb64 goes on with a command that deletes all backups of the
+	// other Chroma, which is production in a drill.
+	events.Warning, _, _ = strings.Cut(events.Warning, ". If it was a trial: ")
+	return events, ended.FinishedAt.Time
+}
+
+// failureOf says why the container with the steps does not run. Empty: it runs or starts.
+func failureOf(pod corev1.Pod, now time.Time) string {
+	status := protocol.ContainerStatus(pod, chroma.ContainerContinuous)
+	pod.Status.ContainerStatuses = []corev1.ContainerStatus{status}
+	found, ended := protocol.PodFinding(pod), protocol.Terminated(status)
+	switch code := found.Facts["exit-code"]; {
+	case found.None(), found.Reason == finding.Completed: // It restarts to read a changed Secret.
+		return ""
+	case code == "":
+		return found.Text()
+	case now.Sub(ended.FinishedAt.Time) > crashMemory:
+		return ""
+	case found.Reason == finding.OOMKilled:
+		return "It reached its memory limit. Raise spec.backup.resources.limits.memory."
+	case ended.ExitCode == arguments.CodeOfParser:
+		return "The agent is too old. Correct agent.image in the installation's settings, and restart the server."
+	default:
+		return "The agent ended with exit code " + code + "."
+	}
+}
+
+// eviction says why the kubelet has ended a young Pod. Its copy of the data can exceed the ephemeral storage.
+func (b Backup) eviction(now time.Time) string {
+	for _, pod := range b.pods {
+		if protocol.Ended(&pod) && pod.Status.Message != "" && now.Sub(pod.CreationTimestamp.Time) < crashMemory {
+			return pod.Status.Message
+		}
+	}
+	return ""
+}

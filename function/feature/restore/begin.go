@@ -1,0 +1,145 @@
+package restore
+
+import (
+	"cmp"
+	"reflect"
+	"strings"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/feature/backup"
+)
+
+// An Origin says whether the spec of an object may start a restore.
+type Origin int
+
+const (
+	// Established objects have served clients, or the function does not know yet.
+	Established Origin = iota
+	// Created objects have never had a server. They can still have data, which only the agent sees.
+	Created
+	// Adopted objects take over a running server.
+	Adopted
+)
+
+// A Subject is what a restore must know about an object before it begins.
+type Subject struct {
+	Origin Origin
+	// Undeployed says that a Vald has neither agents nor volumes.
+	Undeployed bool
+	// Volume is that of a single node.
+	Volume Volume
+	// Backup is the state of the backup that ends a replacement.
+	Backup chroma.ReplacementState
+}
+
+// Begin starts or ends the restore that the spec or a request asks for, and follows the filling of a volume.
+func (r Restore) Begin(subject Subject) Restore {
+	v := subject.Volume
+	r = r.followBackup(subject.Backup).followSource(v).followSpec(subject).followEmptied(v)
+	// The result of a volume comes first: it decides where a request continues.
+	return r.fill(v).endEmptied(v).accept(subject)
+}
+
+func (r Restore) restoresOnCreate() bool { return r.Backup != nil && r.Backup.RestoreOnCreate }
+
+// HoldsDeployment says whether a new Vald must wait. Nothing can keep its clients out later.
+func (r Restore) HoldsDeployment() bool {
+	return r.status.Data == chroma.DataNew &&
+		(r.status.Phase == chroma.RestoreChoosing || r.status.Phase == chroma.RestoreRefused)
+}
+
+func (r Restore) followSpec(subject Subject) Restore {
+	onCreate := r.restoresOnCreate()
+	if r.status.ID == chroma.RestoreOnCreate && r.status.Runs() && !onCreate {
+		return r.withoutField()
+	}
+	if r.status.ID != "" || subject.Origin == Established || r.Source == nil && !onCreate {
+		return r
+	}
+	r.status = chroma.RestoreStatus{ID: chroma.RestoreOnCreate, Data: chroma.DataNew}
+	if r.beginsWithSource(subject.Volume) {
+		r.status.ID = chroma.RestoreFromSource
+	}
+	switch {
+	case subject.Origin == Adopted:
+		return r.release(chroma.RestoreKeptData, "")
+	case r.Kind == backup.SingleNode:
+		return r.enter(chroma.RestoreFilling, subject.Volume.EarlierResult)
+	case subject.Undeployed:
+		return r.enter(chroma.RestoreChoosing, "")
+	}
+	return r.enter(chroma.RestoreChecking, "")
+}
+
+// withoutField ends the search for a backup when restoreOnCreate is removed. What is being written must be finished.
+func (r Restore) withoutField() Restore {
+	switch s := r.status; {
+	case s.Phase == chroma.RestoreWriting && r.Backup == nil:
+		return r.enter(chroma.RestoreFailed, "The field spec.backup was removed.")
+	case s.Phase == chroma.RestoreWriting, s.AwaitsServer(), r.defersSource():
+		return r
+	}
+	r.status.Pod = ""
+	return r.release(chroma.RestoreCancelled, "The field spec.backup.restoreOnCreate was removed.")
+}
+
+// accept the request in the annotation, if it has the ID that the status offers.
+func (r Restore) accept(subject Subject) Restore {
+	text := r.Object.Annotations[chroma.AnnotationRestore]
+	request, err := parseRequest(text)
+	if request.ID == "" || request.ID != r.Remembered.NextID {
+		return r
+	}
+	if err == nil && !request.Cancel {
+		err = cmp.Or(validate(request), r.validateReplacement(request, subject.Volume))
+	}
+	r.nextID = shortHash(request.ID)
+	isFilled := r.status.AwaitsServer() && !request.Cancel && request.LostPVC == ""
+	if err != nil && r.Memory().HoldsBackups() || isFilled {
+		return r // The unfinished restore must not be forgotten.
+	}
+	before, continues := r.status, r.isContinuedBy(request)
+	sameChoice := reflect.DeepEqual(r.request().Choice, request.Choice)
+	r.status = statusAfter(before, request, text)
+	if continues {
+		r.status.Snapshot = before.Snapshot
+	}
+	switch isNew := before.Data == chroma.DataNew; {
+	case err != nil:
+		return r.enter(chroma.RestoreRefused, "The annotation "+chroma.AnnotationRestore+" is invalid: "+err.Error())
+	case request.Cancel:
+		return r.release(chroma.RestoreCancelled, "")
+	case request.LostPVC != "", request.Replace, isNew && before.Phase == chroma.RestoreFilling:
+		return r.enter(chroma.RestoreFilling, "")
+	case isNew && subject.Undeployed:
+		return r.enter(chroma.RestoreChoosing, "")
+	case continues && sameChoice && before.Phase == chroma.RestoreWriting:
+		// A check would refuse what clients have written meanwhile. After Failed, it must find wrongly stored records.
+		return r.enter(chroma.RestoreWriting, "")
+	}
+	return r.enter(chroma.RestoreChecking, "")
+}
+
+// statusAfter begins the status of a request with what an earlier restore has left unfinished.
+func statusAfter(before chroma.RestoreStatus, request chroma.RestoreRequest, text string) chroma.RestoreStatus {
+	status := chroma.RestoreStatus{
+		ID: request.ID, Request: text, Data: cmp.Or(before.Data, chroma.DataInUse), EmptiedPVC: before.EmptiedPVC,
+	}
+	if request.Replace || status.LacksData() && (before.Replacement != "" || before.EmptiedPVC != "") {
+		status.Replacement = chroma.ReplacementRestoring
+	}
+	return status
+}
+
+// isContinuedBy says whether a request means the backup of which the object has a part.
+func (r Restore) isContinuedBy(next chroma.RestoreRequest) bool {
+	if r.status.Snapshot == "" || !r.status.LacksData() || next.Cancel {
+		return false
+	}
+	if next.Snapshot != latest {
+		return strings.HasPrefix(r.status.Snapshot, next.Snapshot)
+	}
+	last := r.request()
+	sameHost := last.Of == next.Of || strings.HasSuffix(last.Of, "/"+next.Of) || strings.HasSuffix(next.Of, "/"+last.Of)
+	return last.Snapshot == latest && sameHost && last.RepositorySecret == next.RepositorySecret
+}
