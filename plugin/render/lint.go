@@ -19,7 +19,11 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
-const conditionSynced finding.ConditionType = "Synced"
+// Crossplane reports a failed function with this condition and reason.
+const (
+	conditionSynced      finding.ConditionType = "Synced"
+	reasonReconcileError finding.Reason        = "ReconcileError"
+)
 
 // Lint files: find what the API server would refuse, and then what the function would refuse. If some files cannot be read, there
 // is an error beside the findings.
@@ -48,7 +52,9 @@ func Lint(ctx context.Context, files Files) ([]v1.Finding, error) {
 			return nil, errInterrupted
 		}
 		if err != nil {
-			expected.conditions = []reconcile.Condition{{Type: conditionSynced, Status: metav1.ConditionFalse, Reason: "ReconcileError", Message: err.Error()}}
+			expected.conditions = []reconcile.Condition{
+				{Type: conditionSynced, Status: metav1.ConditionFalse, Reason: reasonReconcileError, Message: err.Error()},
+			}
 		}
 		objected := objections(object, expected.conditions)
 		findings = append(findings, objected...)

@@ -2,6 +2,7 @@ package singlenode
 
 import (
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -96,7 +97,7 @@ func eachField(of reflect.Type, indexes []int, path string, visit func(path stri
 	}
 	for i := range of.NumField() {
 		name, _, _ := strings.Cut(of.Field(i).Tag.Get("json"), ",")
-		eachField(of.Field(i).Type, append(indexes[:len(indexes):len(indexes)], i), strings.TrimSuffix(path+"."+name, "."), visit)
+		eachField(of.Field(i).Type, append(slices.Clip(indexes), i), strings.TrimSuffix(path+"."+name, "."), visit)
 	}
 }
 
@@ -130,8 +131,8 @@ func fill(value reflect.Value, depth int) {
 		value.Set(reflect.New(value.Type().Elem()))
 		fill(value.Elem(), depth+1)
 	case reflect.Struct:
-		for i := range value.NumField() {
-			fill(value.Field(i), depth+1)
+		for _, field := range value.Fields() {
+			fill(field, depth+1)
 		}
 	case reflect.Slice:
 		value.Set(reflect.MakeSlice(value.Type(), 1, 1))
