@@ -216,9 +216,12 @@ func TestLastStepFollowsNewestFullBackup(t *testing.T) {
 		w.startServer()
 		w.runUntil(2 * time.Second)
 		all := func() catalog.Catalog { return catalog.New(catalog.Listing{Snapshots: w.stored}) }
-		draft := all().Draft(catalog.Request{Of: demo}, catalog.Contents{Lineage: testLineage}, time.Now())
-		newest := w.add(draft.Snapshot())
-		w.writing, w.backedUp = true, time.Now()
+		var newest string
+		// The full backup ends while the last step is under way.
+		w.writing, w.afterStep = true, func() {
+			draft := all().Draft(catalog.Request{Of: demo}, catalog.Contents{Lineage: testLineage}, time.Now())
+			newest, w.backedUp = w.add(draft.Snapshot()), time.Now()
+		}
 		w.stopServer(time.Second)
 		w.runUntil(2 * time.Minute)
 		restored, _ := all().ToContinue(demo, testLineage)

@@ -32,6 +32,8 @@ type world struct {
 	writing bool
 	// backedUp is when the agent has last heard of a full backup that the shipper did not start.
 	backedUp time.Time
+	// afterStep runs once, when the server has answered the next request for a step.
+	afterStep func()
 	// refusal of each step by the server.
 	refusal *refusal
 	// The errors are those of restic. A silent store never answers an upload.
@@ -127,6 +129,10 @@ func (w *world) post(_ context.Context, path string, value any) (io.ReadCloser, 
 		return io.NopCloser(answer), to.json(kindRefusal, w.refusal)
 	}
 	err := to.json(kindHeader, header{Version: Version, Previous: from.Checksum, Time: time.Now(), BackedUp: w.backedUp})
+	if after := w.afterStep; after != nil {
+		w.afterStep = nil
+		after()
+	}
 	if w.writing {
 		err = errors.Join(err, to.json(kindPosition, position{Collection: "c", Entry: time.Now().Unix()}))
 	}
