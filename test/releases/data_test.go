@@ -44,11 +44,6 @@ func wantContents(t *testing.T, chroma *client.Client, want contents) {
 	t.Helper()
 	got, err := read(t.Context(), chroma)
 	must(t, err)
-	wantSame(t, want, got)
-}
-
-func wantSame(t *testing.T, want, got contents) {
-	t.Helper()
 	// A cosine index stores normalized vectors, and rounds them again when it is built.
 	if diff := cmp.Diff(want, got, cmpopts.EquateEmpty(), cmpopts.EquateApprox(0, 1e-6)); diff != "" {
 		t.Errorf("what the server returns: -then, +now:\n%s", diff)
@@ -57,12 +52,6 @@ func wantSame(t *testing.T, want, got contents) {
 
 // wantRestored checks that a backup restores whole.
 func wantRestored(t *testing.T, with agent, repository, version string, want contents, choice ...string) {
-	t.Helper()
-	wantSame(t, want, restoredContents(t, with, repository, version, choice...))
-}
-
-// restoredContents are what a server returns after a restore without problems.
-func restoredContents(t *testing.T, with agent, repository, version string, choice ...string) contents {
 	t.Helper()
 	volume := t.TempDir()
 	_, err := with.withRepository(t.Context(), repository, append([]string{"restore", "--folder=" + volume}, choice...)...)
@@ -73,10 +62,8 @@ func restoredContents(t *testing.T, with agent, repository, version string, choi
 		t.Errorf("want a restored volume without problems, got %+v", status)
 	}
 	running := server.Start(t, server.Require(t, version), repeatable(volume))
-	got, err := read(t.Context(), client.New(running.URL))
-	must(t, err)
+	wantContents(t, client.New(running.URL), want)
 	server.StopClean(t, running)
-	return got
 }
 
 // jobArguments that the current function gives to a backup of apps/demo. Its image must be the one of the running agent.

@@ -28,10 +28,18 @@ func TestStepsRestoreWhole(t *testing.T) { //nolint:tparallel // Its servers nee
 				t.Parallel()
 				now := agentOf(t, current(t), program.Restic(t))
 				stored, then := stepsOf(t, release, version)
-				wantRestored(t, now, stored.repository(), then.Version, then.Volume, "--of=apps/demo", "--snapshot=latest")
-				// The step that ends the second can have a later deletion. The restore undoes it, and puts those records last.
-				earlier := restoredContents(t, now, stored.repository(), then.Version, "--of=apps/demo", "--at="+then.Earlier.Second)
-				wantSame(t, then.Earlier.Contents.sortedByID(), earlier.sortedByID())
+				if release == F && version == server.VecturaDB {
+					// Here, the step that ends the second also has the first deletion of spoil. The restore undoes it,
+					// and records that come back are last.
+					const name = "default_database/articles"
+					deleted := records(rand.New(rand.NewPCG(9, 9)), 2*roundSize, 20).IDs
+					then.Earlier.Contents[name] = then.Earlier.Contents[name].withLast(deleted)
+				}
+				for choice, want := range map[string]contents{
+					"--snapshot=latest": then.Volume, "--at=" + then.Earlier.Second: then.Earlier.Contents,
+				} {
+					wantRestored(t, now, stored.repository(), then.Version, want, "--of=apps/demo", choice)
+				}
 				got, err := now.snapshots(t.Context(), stored.repository(), "apps/demo")
 				must(t, err)
 				if diff := cmp.Diff(then.Listed["demo"], got); diff != "" {
@@ -42,21 +50,27 @@ func TestStepsRestoreWhole(t *testing.T) { //nolint:tparallel // Its servers nee
 	}
 }
 
-func (c contents) sortedByID() contents {
-	all := contents{}
-	for name, one := range c {
-		var sorted client.Records
-		for _, id := range slices.Sorted(slices.Values(one.Records.IDs)) {
-			i := slices.Index(one.Records.IDs, id)
-			sorted.IDs = append(sorted.IDs, id)
-			sorted.Embeddings = append(sorted.Embeddings, one.Records.Embeddings[i])
-			sorted.Documents = append(sorted.Documents, one.Records.Documents[i])
-			sorted.Metadatas = append(sorted.Metadatas, one.Records.Metadatas[i])
+// withLast returns the collection with some of its records at the end.
+func (c collection) withLast(last []string) collection {
+	reordered := func(ids []string) (all []string) {
+		for _, wanted := range []bool{false, true} {
+			for _, id := range ids {
+				if slices.Contains(last, id) == wanted {
+					all = append(all, id)
+				}
+			}
 		}
-		one.Records, one.Matches = sorted, slices.Sorted(slices.Values(one.Matches))
-		all[name] = one
+		return all
 	}
-	return all
+	moved := client.Records{IDs: reordered(c.Records.IDs)}
+	for _, id := range moved.IDs {
+		i := slices.Index(c.Records.IDs, id)
+		moved.Embeddings = append(moved.Embeddings, c.Records.Embeddings[i])
+		moved.Documents = append(moved.Documents, c.Records.Documents[i])
+		moved.Metadatas = append(moved.Metadatas, c.Records.Metadatas[i])
+	}
+	c.Records, c.Matches = moved, reordered(c.Matches)
+	return c
 }
 
 // After an upgrade, the current agent adds its steps to those of the release, without a new full backup.
