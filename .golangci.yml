@@ -201,7 +201,7 @@ linters:
     - {linters: [lll], path: '^internal/(report|settings|token|transfer|valdclient|versions)/[^/]+$'}
     - {linters: [lll], path: '^internal/transfer/(archive|chromaapi|paging|valdstore)/[^/]+$'}
     - {linters: [lll], path: '^package/(build|cluster|setup)/[^/]+$'}
-    - {linters: [lll], path: '^plugin/(change|factory|job|kubectl-chroma|live|manifest|render|simulator|status)/[^/]+$'}
+    - {linters: [lll], path: '^plugin/(change|factory|job|kubectl-chroma|lint|live|manifest|render|simulator|status)/[^/]+$'}
     - {linters: [lll], path: '^plugin/terminal/[^/]+$'}
     - {linters: [lll], path: '^plugin/api/v1/[^/]+$'}
     - {linters: [lll], path: '^plugin/cmd/(allow|backup|check|compact|completion|copying|create|deletion|deprecated|explain)/[^/]+$'}
@@ -210,7 +210,7 @@ linters:
     - {linters: [lll], path: '^plugin/live/(target|valdprobe)/[^/]+$'}
     - {linters: [lll], path: '^plugin/manifest/pipeline/[^/]+$'}
     - {linters: [lll], path: '^plugin/preview/trace/[^/]+$'}
-    - {linters: [lll], path: '^plugin/render/valdlint/[^/]+$'}
+    - {linters: [lll], path: '^plugin/lint/valdlint/[^/]+$'}
     - {linters: [lll], path: '^plugin/simulator/store/[^/]+$'}
     - {linters: [lll], path: '^test/(chartparity|demo|history|releases|trial)/[^/]+$'}
     - {linters: [lll], path: '^test/chartparity/comparison/[^/]+$'}

@@ -72,7 +72,7 @@ PACKAGES := ./test/history ./test/agent ./agent/... ./test/scenarios/... ./plugi
 # make test leaves out the tests of definitions, installation, start-up, examples, the simulator and test tools. They need many more libraries, and most
 # take longer to link than to run. The checks of each change include them.
 NOT_QUICK := ./apis/definition/... ./apis/generate ./apis/input/... ./apis/vald/... ./function ./function/composition ./function/server \
-  ./internal/cluster ./package/... ./plugin ./plugin/render/nodeloss ./plugin/simulator/... \
+  ./internal/cluster ./package/... ./plugin ./plugin/lint/nodeloss ./plugin/simulator/... \
   $(addprefix ./test/,chartparity/... e2e/... gitops monitoring portable support/... trial/...)
 
 # without PACKAGES,EXCEPT: the packages that have tests, except for some.

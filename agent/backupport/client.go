@@ -23,6 +23,9 @@ type Client struct {
 // ErrUnknownFormat says that the agent gives no copy of the database, because it could not verify or restore one.
 var ErrUnknownFormat = errors.New("the agent does not know the format of the data")
 
+// HeaderDamaged marks the refusal to copy a damaged database.
+const HeaderDamaged = "Database-Damaged"
+
 // Request something of the agent.
 func (c Client) Request(ctx context.Context, method, path string) (*http.Response, error) {
 	request, err := http.NewRequestWithContext(ctx, method, c.URL+path, nil)

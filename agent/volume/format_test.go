@@ -17,6 +17,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/test/support/immutable"
 )
 
 // schema is the table as Chroma creates it.
@@ -86,7 +87,7 @@ func TestRead(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			got, err := chromadb.ReadImmutable(t.Context(), makeVolume(t, tc.last))
+			got, err := immutable.Migrations(t.Context(), makeVolume(t, tc.last))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -150,7 +151,7 @@ func TestReadRefuses(t *testing.T) {
 				t.Helper()
 				return write(t, makeVolume(t, c), sqlite.Database+"-journal", "journal")
 			},
-			want: chromadb.ErrUnfinished,
+			want: immutable.ErrUnfinished,
 		},
 		"Gap": {
 			reason: "No version of Chroma leaves out a migration",
@@ -179,7 +180,7 @@ func TestReadRefuses(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			_, err := chromadb.ReadImmutable(t.Context(), tc.folder(t))
+			_, err := immutable.Migrations(t.Context(), tc.folder(t))
 			if diff := cmp.Diff(tc.want, err, cmpopts.EquateErrors()); diff != "" {
 				t.Errorf("\n%s\nRead(...): -want error, +got error:\n%s", tc.reason, diff)
 			}
@@ -190,7 +191,7 @@ func TestReadRefuses(t *testing.T) {
 func TestReadChangesNothing(t *testing.T) {
 	folder := makeVolume(t, map[string]int{"sysdb": 10, "metadb": 6, "embeddings_queue": 2})
 	before := listing(t, folder)
-	if _, err := chromadb.ReadImmutable(t.Context(), folder); err != nil {
+	if _, err := immutable.Migrations(t.Context(), folder); err != nil {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(before, listing(t, folder)); diff != "" {
@@ -237,7 +238,7 @@ func TestReadDamaged(t *testing.T) {
 		}
 		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 		defer cancel()
-		migrations, err := chromadb.ReadImmutable(ctx, folder)
+		migrations, err := immutable.Migrations(ctx, folder)
 		if errors.Is(err, context.DeadlineExceeded) {
 			t.Fatalf("Read(...): did not end in time: %v", err)
 		}

@@ -6533,6 +6533,10 @@ spec:
                     description: 'Method is API if the backup has records that were
                       read through the API. Not set: it has the files of a volume.'
                     type: string
+                  notLatest:
+                    description: 'NotLatest: a restore of latest would stop and ask
+                      for an ID, instead of choosing this backup.'
+                    type: boolean
                   ownerUID:
                     description: OwnerUID is the UID of the object that was backed
                       up. Only a list of the repository has it.
@@ -6570,6 +6574,10 @@ spec:
                 description: BackupFailure is the last attempt that saved no backup.
                   It stays until a backup is saved.
                 properties:
+                  damaged:
+                    description: 'Damaged: SQLite has found damage in the copy of
+                      the database.'
+                    type: boolean
                   message:
                     description: Message with the cause, if it is known.
                     type: string
@@ -6902,6 +6910,10 @@ spec:
                     description: 'Method is API if the backup has records that were
                       read through the API. Not set: it has the files of a volume.'
                     type: string
+                  notLatest:
+                    description: 'NotLatest: a restore of latest would stop and ask
+                      for an ID, instead of choosing this backup.'
+                    type: boolean
                   ownerUID:
                     description: OwnerUID is the UID of the object that was backed
                       up. Only a list of the repository has it.
@@ -7302,6 +7314,10 @@ spec:
                     - DatabaseDamaged
                     - ServerStalled
                     type: string
+                  suspectVectors:
+                    description: 'SuspectVectors: the agent took vectors from a damaged
+                      index, so some of them can be old or torn.'
+                    type: boolean
                   versions:
                     additionalProperties:
                       type: string

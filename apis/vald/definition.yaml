@@ -756,6 +756,10 @@ spec:
                     description: 'Method is API if the backup has records that were
                       read through the API. Not set: it has the files of a volume.'
                     type: string
+                  notLatest:
+                    description: 'NotLatest: a restore of latest would stop and ask
+                      for an ID, instead of choosing this backup.'
+                    type: boolean
                   ownerUID:
                     description: OwnerUID is the UID of the object that was backed
                       up. Only a list of the repository has it.
@@ -793,6 +797,10 @@ spec:
                 description: BackupFailure is the last attempt that saved no backup.
                   It stays until a backup is saved.
                 properties:
+                  damaged:
+                    description: 'Damaged: SQLite has found damage in the copy of
+                      the database.'
+                    type: boolean
                   message:
                     description: Message with the cause, if it is known.
                     type: string
@@ -1007,6 +1015,10 @@ spec:
                     description: 'Method is API if the backup has records that were
                       read through the API. Not set: it has the files of a volume.'
                     type: string
+                  notLatest:
+                    description: 'NotLatest: a restore of latest would stop and ask
+                      for an ID, instead of choosing this backup.'
+                    type: boolean
                   ownerUID:
                     description: OwnerUID is the UID of the object that was backed
                       up. Only a list of the repository has it.

@@ -6,8 +6,6 @@ import (
 	"go/token"
 	"slices"
 	"testing"
-
-	"github.com/google/go-cmp/cmp"
 )
 
 // adviceFile needs a cluster to run, so this package only reads its table.
@@ -16,7 +14,7 @@ const adviceFile = "../../test/e2e/advice_test.go"
 func TestEveryProblemHasARowOfAdvice(t *testing.T) {
 	ofData := on(DataIntact, DataRestored, BackupReady, ContinuousBackupReady, HistoryKept, Compacted, VectorsSaved)
 	rows, unrelated := reasonsOfVariable(t, "adviceTable"), reasonsOfVariable(t, "notAboutData")
-	for _, entry := range Table() {
+	for _, entry := range Table()[:len(Table())-len(Lint())] { // The checks of files have no command.
 		hasRow, isUnrelated := rows[entry.Reason], unrelated[entry.Reason]
 		isAboutData := slices.ContainsFunc(entry.Conditions, func(c ConditionType) bool { return slices.Contains(ofData, c) })
 		switch {
@@ -50,23 +48,4 @@ func reasonsOfVariable(t *testing.T, name string) map[Reason]bool {
 		return true
 	})
 	return found
-}
-
-func TestCutCommandUndoesMessage(t *testing.T) {
-	const text = "It has failed: see kubectl get pods."
-	for _, entry := range Table() {
-		for _, fix := range entry.Fixes {
-			fix.Purpose = placeholder.ReplaceAllString(fix.Purpose, "Chroma 1.5.9")
-			message := text + " " + fix.String()
-			want := [3]string{message}
-			if slices.Index(fix.Command, "kubectl") == 0 {
-				want = [3]string{text, fix.Purpose, fix.Line()}
-			}
-			var got [3]string
-			got[0], got[1], got[2] = CutCommand(entry.Reason, message)
-			if diff := cmp.Diff(want, got); diff != "" {
-				t.Errorf("%s: -want, +got:\n%s", entry.Reason, diff)
-			}
-		}
-	}
 }

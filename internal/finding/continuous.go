@@ -2,30 +2,13 @@ package finding
 
 import chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 
-// ContinuousBackupReady says whether the repository has the latest writes. It appears with spec.backup.continuous.
-const ContinuousBackupReady ConditionType = "ContinuousBackupReady"
-
-// Reasons of ContinuousBackupReady.
-const (
-	ContinuousCurrent     Reason = "ContinuousCurrent"
-	ContinuousStarting    Reason = "ContinuousStarting"
-	ContinuousPaused      Reason = "ContinuousPaused"
-	ContinuousUnsaved     Reason = "ContinuousUnsaved"
-	ContinuousDelayed     Reason = "ContinuousDelayed"
-	ContinuousNeedsServer Reason = "ContinuousNeedsServer"
-	ContinuousBlocked     Reason = "ContinuousBlocked"
-	ContinuousPodFailed   Reason = "ContinuousPodFailed"
-	ContinuousRefused     Reason = "ContinuousRefused"
-	ContinuousDisabled    Reason = "ContinuousDisabled"
-)
-
 // Continuous is the part of the table for the continuous backup of a single-node Chroma.
 func Continuous() []Entry {
 	const pods, unsaved = " -n <namespace> -l " + chroma.LabelContinuous + "=<name>", "New writes are not backed up"
 	of := on(ContinuousBackupReady)
 	log := do("To read the log", "kubectl logs"+pods+" -c "+chroma.ContainerContinuous+" --tail=20")
 	status := do("To see the fix", "kubectl chroma status <name> -n <namespace>")
-	edit := do("Correct the cause. To change the spec", "kubectl edit chroma <name> -n <namespace>")
+	edit := advise("Correct the cause.").then(editSpec("To change the spec"))
 	return []Entry{
 		good(ContinuousCurrent, of, "New writes are backed up continuously."),
 		waiting(ContinuousStarting, of, "The continuous backup is starting.", log).

@@ -11,23 +11,28 @@ func Crossplane() []Entry {
 		waiting(Deleting, on(), "<object> is being deleted, together with its composed resources.",
 			resume,
 			do("If this lasts, see what is left", "kubectl chroma status <target> -n <namespace> --verbose")).
+			inGeneral("An object is being deleted, together with its composed resources.").
 			because("The PVC with the data stays, unless the PVC deletion policy in effect is Delete."),
-		problem(Paused, on(), "Crossplane is paused for <paused>. Changes to the spec have no effect.", resume),
+		problem(Paused, on(), "Crossplane is paused for <paused>. Changes to the spec have no effect.", resume).
+			inGeneral("Crossplane is paused for the object. Changes to the spec have no effect."),
 		problem(FunctionMissing, on(), "Running servers continue, but changes have no effect: the Function <function> is not installed.", install),
 		problem(FunctionDown, on(), "Running servers continue, but changes have no effect: the Function <function> is not healthy.",
 			do("To see why", "kubectl describe function.pkg.crossplane.io <function>"),
 			do("To see its Pod", "kubectl get pods -A -l pkg.crossplane.io/function=<function>")),
 		problem(CompositionMissing, on(), "Crossplane has no Composition for <object>.",
 			install,
-			do("To see the Compositions", "kubectl get compositions.apiextensions.crossplane.io")),
+			do("To see the Compositions", "kubectl get compositions.apiextensions.crossplane.io")).
+			inGeneral("Crossplane has no Composition for an object."),
 		problem(ObjectReplaced, on(), "Crossplane does not recognize <object>, probably because a user deleted it and created it again. "+
 			"Until you correct this, changes have no effect, and a deleted Pod does not return.",
 			do("To let Crossplane take over the object", "kubectl annotate <type/name> -n <namespace> crossplane.io/composition-resource-name=<role>"),
 			do("To see the object", "kubectl get <type/name> -n <namespace> -o yaml")).
+			inGeneral("Crossplane does not recognize an object, probably because a user deleted it and created it again. Until you correct this, changes have no effect, and a deleted Pod does not return.").
 			because("Crossplane finds its objects by the annotation crossplane.io/composition-resource-name. " +
 				"If one object lacks it, Crossplane ends every reconciliation before it calls the function."),
-		problem(NotSynced, on(), "Crossplane cannot reconcile <object>.",
-			do("To see its composed resources and their events", "kubectl chroma status <target> -n <namespace> --verbose")),
+		problem(NotSynced, on(), "Crossplane cannot reconcile <object>:",
+			do("To see its composed resources and their events", "kubectl chroma status <target> -n <namespace> --verbose")).
+			inGeneral("Crossplane cannot reconcile an object."),
 		waiting(NotReconciled, on(), "The latest change has not taken effect yet.",
 			follow,
 			do("If this lasts, check whether Crossplane runs", "kubectl get pods -n crossplane-system")),

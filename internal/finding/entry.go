@@ -8,8 +8,14 @@ type Entry struct {
 	// Conditions that can have the reason. None: only events or the plugin have it.
 	Conditions []ConditionType
 	Level      Level
-	// Message says what happened. Facts replace its placeholders.
+	// Message says what happened. Facts replace its placeholders. If a cause usually follows, it ends with a colon, as users see it.
 	Message string
+	// General is the message for a reader who has named no object. Empty: see InGeneral.
+	General string
+	// Risk is the message without its refusal, for the command that allows the change.
+	Risk string
+	// Field of the manifest that is at fault. Empty: the first one that the text names.
+	Field string
 	// Background is for those who ask for more: kubectl chroma explain and docs/reference/reasons.md print it.
 	Background string
 	// Fixes, the best one first. The first command ends the problem wherever a command can, and destroys as little as
@@ -66,8 +72,9 @@ func good(why Reason, conditions []ConditionType, message string, fixes ...Fix) 
 // on some conditions.
 func on(conditions ...ConditionType) []ConditionType { return conditions }
 
-// because adds the background.
-func (e Entry) because(background string) Entry {
-	e.Background = background
-	return e
-}
+// These methods each set one optional field.
+
+func (e Entry) because(background string) Entry { e.Background = background; return e }
+func (e Entry) inGeneral(message string) Entry  { e.General = message; return e }
+func (e Entry) risks(message string) Entry      { e.Risk = message; return e }
+func (e Entry) at(field string) Entry           { e.Field = field; return e }

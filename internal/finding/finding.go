@@ -6,7 +6,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"regexp"
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -53,6 +53,12 @@ func (f Finding) With(facts Facts) Finding {
 	return f
 }
 
+// Adding a sentence to the detail.
+func (f Finding) Adding(next string) Finding {
+	f.Detail = Append(sentence(f.Detail), next)
+	return f
+}
+
 // First of the findings that is not None.
 func First(findings ...Finding) Finding {
 	for _, found := range findings {
@@ -69,14 +75,36 @@ func (f Finding) None() bool { return f.Reason == "" }
 // Level of the reason.
 func (f Finding) Level() Level { return Lookup(f.Reason).Level }
 
-// Text says what happened, without the fixes. A detail that is no sentence follows a colon.
-func (f Finding) Text() string {
-	text, _ := f.fill(Lookup(f.Reason).Message)
-	detail := sentence(f.Detail)
-	if first, _ := utf8.DecodeRuneInString(detail); text != "" && detail != "" && !unicode.IsUpper(first) {
-		text = strings.TrimSuffix(text, ".") + ":"
+// Text says what happened, without the fixes.
+func (f Finding) Text() string { return f.text(Lookup(f.Reason).Message) }
+
+// Risk is the text about a refused image without the refusal, for a command that is about to allow the image.
+func (f Finding) Risk() string {
+	return f.text(cmp.Or(Lookup(f.Reason).Risk, Lookup(f.Reason).Message))
+}
+
+// text joins a message of the table and the detail. A detail that is no sentence follows a colon.
+func (f Finding) text(message string) string {
+	text, _ := f.fill(message)
+	detail, mark := sentence(f.Detail), "."
+	if first, _ := utf8.DecodeRuneInString(detail); detail != "" && !unicode.IsUpper(first) {
+		mark = ":"
 	}
-	return strings.TrimSpace(text + " " + detail)
+	return strings.TrimSpace(endingWith(mark, text) + " " + detail)
+}
+
+// endingWith replaces the mark at the end of a message of the table.
+func endingWith(mark, message string) string {
+	if message == "" {
+		return ""
+	}
+	return message[:len(message)-1] + mark
+}
+
+// HasFacts says whether each placeholder of the message has a fact.
+func (f Finding) HasFacts() bool {
+	_, complete := f.fill(Lookup(f.Reason).Message)
+	return complete
 }
 
 // Message of a condition or an event: what happened and, unless it ends by itself, the first fix.
@@ -88,45 +116,33 @@ func (f Finding) Message() string {
 	return text
 }
 
-// refusal is how the text about a refused image begins.
-var refusal = regexp.MustCompile(`^[A-Za-z ]+ refused: (.)`)
-
-// Risk is the text about a refused image without the refusal, for a command that is about to allow the image.
-func (f Finding) Risk() string {
-	text := f.Text()
-	if at := refusal.FindStringSubmatchIndex(text); at != nil {
-		return strings.ToUpper(text[at[2]:at[3]]) + text[at[3]:]
+// MessageForFile is the message about an object that is only in a file, where no command can change it.
+func (f Finding) MessageForFile() string {
+	for _, fix := range f.Fixes() {
+		if fix.ForFile != "" && f.Level() != Waiting {
+			return Append(f.Text(), fix.ForFile)
+		}
 	}
-	return text
+	return f.Text()
 }
 
-// Append a sentence to a text. After a command it starts a new line, so that a user can copy the command.
-func Append(text, next string) string {
-	if lastCommand.MatchString(text) || lastFix.MatchString(text) {
-		return text + "\n" + next
-	}
-	return strings.TrimSpace(text + " " + next)
-}
-
-// Fixes that apply: those whose placeholders all have a fact.
+// Fixes that apply: their cases hold, and all their placeholders have a fact.
 func (f Finding) Fixes() []Fix { return f.fixes(Lookup(f.Reason).Fixes) }
 
-func (f Finding) fixes(all []Fix) []Fix {
-	var fixes []Fix
+func (f Finding) fixes(all []Fix) (fixes []Fix) {
+	lacks := func(c Case) bool { return f.Facts[string(c)] == "" }
 	for _, fix := range all {
-		filled := Fix{}
-		var known bool
-		filled.Purpose, known = f.fill(fix.Purpose)
-		if !known {
-			continue
+		applies := !slices.ContainsFunc(fix.When, lacks) && lacks(fix.Unless)
+		fill := func(text string) string {
+			text, known := f.fill(text)
+			applies = applies && known
+			return text
 		}
+		filled := Fix{Purpose: fill(fix.Purpose), ForFile: fill(fix.ForFile)}
 		for _, argument := range fix.Command {
-			if argument, known = f.fill(argument); !known {
-				break
-			}
-			filled.Command = append(filled.Command, argument)
+			filled.Command = append(filled.Command, fill(argument))
 		}
-		if known {
+		if applies {
 			fixes = append(fixes, filled)
 		}
 	}
@@ -135,23 +151,13 @@ func (f Finding) fixes(all []Fix) []Fix {
 
 // fill the placeholders of a text, and say whether all of them have a fact.
 func (f Finding) fill(text string) (string, bool) {
-	var out strings.Builder
 	complete := true
-	for {
-		before, rest, opened := strings.Cut(text, "<")
-		name, after, closed := strings.Cut(rest, ">")
-		if !opened || !closed {
-			out.WriteString(text)
-			return out.String(), complete
-		}
-		out.WriteString(before)
-		fact := f.fact(name)
-		if fact == "" {
-			fact, complete = "<"+name+">", false
-		}
-		out.WriteString(fact)
-		text = after
-	}
+	text = placeholder.ReplaceAllStringFunc(text, func(name string) string {
+		fact := f.fact(strings.Trim(name, "<>"))
+		complete = complete && fact != ""
+		return cmp.Or(fact, name)
+	})
+	return text, complete
 }
 
 // fact for a placeholder. <object> is the object as in a sentence, <type/name> as an argument of kubectl.
@@ -187,21 +193,6 @@ func (f Finding) about() Object {
 		return f.Object
 	}
 	return Object{Kind: f.Facts["kind"], Name: f.Facts["name"]}
-}
-
-// lastFix is how a message ends with a fix, whatever arguments its command has.
-var lastFix = regexp.MustCompile(`: (kubectl|helm) .*[^.!?]$`)
-
-// lastCommand is how the agent ends a message with a command. A user would copy a full stop as a part of the namespace.
-var lastCommand = regexp.MustCompile(`kubectl .* -n [-a-z0-9]+$`)
-
-// sentence ends with a full stop or a command.
-func sentence(text string) string {
-	text = strings.TrimSpace(text)
-	if text == "" || strings.ContainsAny(text[len(text)-1:], ".!?") || lastCommand.MatchString(text) {
-		return text
-	}
-	return text + "."
 }
 
 // Join returns the first finding with the texts of the others. A condition has one reason, which must not hide the others.

@@ -82,9 +82,11 @@ func TestFixNeedsAllFacts(t *testing.T) {
 		do("To delete it", "kubectl delete pod <pod>"),
 		do("To see the namespace", "kubectl get ns <namespace>"),
 		advise("Or wait."),
+		advise("Restore.").when(HasBackup),
+		advise("Start again.").unless(CanRetry),
 	}
-	got := Finding{Facts: Facts{"namespace": "apps"}}.fixes(fixes)
-	want := []Fix{{Purpose: "To see the namespace", Command: []string{"kubectl", "get", "ns", "apps"}}, {Purpose: "Or wait."}}
+	got := Finding{Facts: Facts{"namespace": "apps"}}.In(CanRetry).fixes(fixes)
+	want := []Fix{{Purpose: "To see the namespace", Command: []string{"kubectl", "get", "ns", "apps"}}, advise("Or wait.")}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)
 	}
@@ -100,7 +102,7 @@ func TestLineQuotesArgumentsForAShell(t *testing.T) {
 // The agents that stay can have outdated replicas, for which a plain restore is refused.
 func TestRestoreAfterFewerAgentsOverwrites(t *testing.T) {
 	var got []string
-	for _, fix := range New(FewerAgents, Facts{"vald-with-backups": "demo", "namespace": "apps"}).Fixes() {
+	for _, fix := range New(FewerAgents, Facts{"name": "demo", "namespace": "apps"}).In(BackupFits).Fixes()[:2] {
 		got = append(got, fix.Line())
 	}
 	want := []string{
@@ -133,6 +135,22 @@ func TestRiskOmitsRefusal(t *testing.T) {
 		PodReady:  "Pod demo-1 is ready.",
 	} {
 		if diff := cmp.Diff(want, New(why, facts).Risk()); diff != "" {
+			t.Errorf("%s: -want, +got:\n%s", why, diff)
+		}
+	}
+}
+
+func TestMessageForFileHasNoCommand(t *testing.T) {
+	facts := Facts{"name": "demo", "namespace": "apps", "data": "B", "version": "A", "running": "b", "image": "a"}
+	for why, want := range map[Reason]string{
+		InvalidSpec:         "To correct it, edit the file.",
+		Downgrade:           `To allow it, set the annotation chroma.chromadotnet.org/allow-downgrade in the file: use "true".`,
+		VersionNotSupported: "To keep the running version, set spec.image to b.",
+		OnlyInMemory:        "Set spec.vectorEngine.vald.agent.persistentVolume.enabled before you create a Vald.",
+		BackupFailed:        "Correct the cause.",
+	} {
+		found := New(why, facts)
+		if diff := cmp.Diff(found.Text()+" "+want, found.MessageForFile()); diff != "" {
 			t.Errorf("%s: -want, +got:\n%s", why, diff)
 		}
 	}

@@ -1,8 +1,7 @@
 package finding
 
 import (
-	"regexp"
-	"slices"
+	"cmp"
 	"strings"
 )
 
@@ -12,6 +11,13 @@ type Fix struct {
 	Purpose string
 	// Command with its arguments. Placeholders in capitals, like IMAGE, are for the user to fill in.
 	Command []string
+	// When are the cases that must hold, and Unless is one that must not. Both are optional.
+	When   []Case
+	Unless Case
+	// ForFile is the advice for an object that is only in a file. Empty: there is none.
+	ForFile string
+	// General is the purpose for a reader who has named no object. Empty: see Entry.InGeneral.
+	General string
 }
 
 // String is the fix on one line, with the command at its end, so that it can be copied.
@@ -22,17 +28,8 @@ func (f Fix) String() string {
 	return f.Purpose + ": " + f.Line()
 }
 
-// InFile returns the fix for a composite that is only in a file, where no command can edit or delete it.
-func (f Fix) InFile() string {
-	composites := []string{"chroma", "xchroma", "valdoperatorrelease"}
-	switch c := f.Command; {
-	case len(c) > 2 && (c[1] == "edit" || c[1] == "patch") && slices.Contains(composites, c[2]):
-		return f.Purpose + ", edit the file."
-	case len(c) > 2 && c[1] == "delete" && slices.Contains(composites, c[2]):
-		return f.Purpose + "."
-	}
-	return f.String()
-}
+// InFile returns the fix for an object that is only in a file. It is a released name.
+func (f Fix) InFile() string { return cmp.Or(f.ForFile, f.String()) }
 
 // andThen joins commands that end a problem only together. The shell stops at the first one that fails.
 const andThen = "&&"
@@ -66,23 +63,41 @@ func do(purpose, words string, arguments ...string) Fix {
 }
 
 // advise is a fix without a command.
-func advise(text string) Fix { return Fix{Purpose: text} }
+func advise(text string) Fix { return Fix{Purpose: text, ForFile: text} }
+
+// then continues advice with a command.
+func (f Fix) then(next Fix) Fix {
+	next.Purpose, next.ForFile = f.Purpose+" "+next.Purpose, strings.TrimSpace(f.ForFile+" "+next.ForFile)
+	return next
+}
+
+// These methods each set one optional field. forFile continues the purpose in place of the command.
+
+func (f Fix) when(all ...Case) Fix         { f.When = all; return f }
+func (f Fix) unless(c Case) Fix            { f.Unless = c; return f }
+func (f Fix) forFile(end string) Fix       { f.ForFile = f.Purpose + end; return f }
+func (f Fix) inFile(advice string) Fix     { f.ForFile = advice; return f }
+func (f Fix) inGeneral(purpose string) Fix { f.General = purpose; return f }
+
+const editTheFile = ", edit the file."
+
+func edit(kind, purpose string) Fix {
+	return do(purpose, "kubectl edit "+kind+" <name> -n <namespace>").forFile(editTheFile)
+}
+
+func editSpec(purpose string) Fix { return edit("chroma", purpose) }
 
 // patch is a fix that merges JSON into the spec of a Chroma.
 func patch(purpose, spec string) Fix {
-	return do(purpose, "kubectl patch chroma <name> -n <namespace> --type=merge -p", `{"spec":`+spec+`}`)
+	return do(purpose, "kubectl patch chroma <name> -n <namespace> --type=merge -p", `{"spec":`+spec+`}`).forFile(editTheFile)
 }
 
-var placeholder = regexp.MustCompile(`<[a-z/-]+>`)
+// allow is a subcommand of allow, which sets an annotation.
+func allow(purpose, change, annotation, value string) Fix {
+	return do(purpose, "kubectl chroma allow "+change+" <name> -n <namespace>").
+		forFile(", set the annotation " + annotation + " in the file: use " + value + ".")
+}
 
-// CutCommand undoes Finding.Message for a reason. If the message ends with no command of the table, it is the text.
-func CutCommand(why Reason, message string) (text, purpose, command string) {
-	for _, fix := range Lookup(why).Fixes {
-		pattern := placeholder.ReplaceAllLiteralString(regexp.QuoteMeta(fix.Purpose), `.+?`)
-		at := regexp.MustCompile(`\s(` + pattern + `): (kubectl .*)$`).FindStringSubmatchIndex(message)
-		if at != nil {
-			return message[:at[0]], message[at[2]:at[3]], message[at[4]:]
-		}
-	}
-	return message, "", ""
+func keepImage(purpose string) Fix {
+	return do(purpose, "kubectl chroma upgrade apply <name> -n <namespace> --image <running>").forFile(", set spec.image to <running>.")
 }

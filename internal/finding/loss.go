@@ -11,8 +11,8 @@ import (
 // the commands that keep its later writes come before --replace.
 func lossEntry() Entry {
 	const (
-		files   = "kubectl chroma restore <larger-files>"
-		steps   = "kubectl chroma restore <larger-steps> --at <before-loss>"
+		files   = "kubectl chroma restore <larger>"
+		steps   = "kubectl chroma restore <larger> --at <before-loss>"
 		confirm = "kubectl chroma backup create <target> -n <namespace> --confirm-loss <larger>"
 		replace = " --into <name> -n <namespace> --replace"
 		andCopy = " --of <name> --name <restored> -n <namespace> --wait && " +
@@ -21,10 +21,10 @@ func lossEntry() Entry {
 	)
 	return problem(BackupShrank, on(BackupReady), "The last backup succeeded, but records seem to be lost.",
 		do("To restore the missing records from a backup with the method API",
-			"kubectl chroma restore <larger-records> --into <target> -n <namespace> --only-missing"),
-		do("To restore the missing records from a backup of files"+viaCopy, files+andCopy),
+			"kubectl chroma restore <larger> --into <target> -n <namespace> --only-missing").when(BackupOfRecords),
+		do("To restore the missing records from a backup of files"+viaCopy, files+andCopy).when(BackupOfFiles),
 		do("To restore the missing records from a continuous backup"+viaCopy, steps+andCopy),
-		do("To go back to that backup instead, and give up all later writes", files+replace),
+		do("To go back to that backup instead, and give up all later writes", files+replace).when(BackupOfFiles),
 		do("To go back to that time instead, and give up all later writes", steps+replace),
 		do("To end the warning, if you do not need the records", confirm)).
 		because("A backup had less than half the records of the one before, or an agent of Vald lost its index. " +
@@ -35,15 +35,14 @@ func lossEntry() Entry {
 // either works too, or prints the right commands.
 func OfLoss(last *chroma.BackupStatus) Finding {
 	id := fmt.Sprintf("%.8s", last.Loss.Snapshot)
-	facts := Facts{"larger": id}
+	facts := Facts{"larger": id, "restored": "restored-" + id}
 	switch {
 	case last.Loss.At != nil:
-		facts["larger-steps"], facts["restored"] = id, "restored-"+id
 		facts["before-loss"] = last.Loss.At.UTC().Format(time.RFC3339)
 	case last.Method == chroma.BackupThroughAPI:
-		facts["larger-records"] = id
+		facts.Set(BackupOfRecords, true)
 	default:
-		facts["larger-files"], facts["restored"] = id, "restored-"+id
+		facts.Set(BackupOfFiles, true)
 	}
 	return Finding{Reason: BackupShrank, Detail: last.Warnings(), Facts: facts}
 }

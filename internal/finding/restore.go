@@ -1,33 +1,14 @@
 package finding
 
-// DataRestored says whether the last restore has ended well. It is there only after a restore.
-const DataRestored ConditionType = "DataRestored"
-
-// Reasons of DataRestored. Restored is also the reason of an event.
-const (
-	RestoreWaiting    Reason = "RestoreWaiting"
-	RestoreRunning    Reason = "RestoreRunning"
-	RestoreBlocked    Reason = "RestoreBlocked"
-	RestoreIncomplete Reason = "RestoreIncomplete"
-	RestoreRefused    Reason = "RestoreRefused"
-	RestoreCancelled  Reason = "RestoreCancelled"
-	Restored          Reason = "Restored"
-	StartedEmpty      Reason = "StartedEmpty"
-	KeptData          Reason = "KeptData"
-)
-
-// BackupHeld is the reason of BackupReady during a restore.
-const BackupHeld Reason = "BackupHeld"
-
 // Restore is the part of the table for the restores of a Chroma or a Vald.
 func Restore() []Entry {
 	const into, log = " --into <target> -n <namespace>", "kubectl logs <restore-pod> -n <namespace> -c restore"
 	cancel := do("To give up the restore, and use the data as it is", "kubectl chroma restore --cancel"+into)
 	return []Entry{
 		waiting(RestoreWaiting, on(DataRestored), "The restore waits.",
-			do("To stop a <running-backup> that hangs", "kubectl delete jobs -n <namespace> -l <backup-pods>"), cancel),
+			do("To stop a backup that hangs", "kubectl delete jobs -n <namespace> -l <backup-pods>").when(BackupRuns), cancel),
 		waiting(RestoreRunning, on(DataRestored), "The restore runs.", do("To follow it", log+" -f"), cancel),
-		problem(RestoreBlocked, on(DataRestored), "The restore cannot continue, and is retried.",
+		problem(RestoreBlocked, on(DataRestored), "The restore cannot continue, and is retried:",
 			do("To read the log", log),
 			do("To see why", "kubectl events -n <events> --for=<xr>"),
 			advise("It continues by itself when the cause is corrected."),
@@ -36,7 +17,7 @@ func Restore() []Entry {
 		problem(RestoreIncomplete, on(DataRestored), "The restore has ended, and records can be missing.",
 			advise("Correct the cause, and run kubectl chroma restore --into again."), cancel).
 			because("After a part of a whole backup, the object is not Ready and has no backups, and latest means that backup."),
-		good(RestoreRefused, on(DataRestored), "The last restore wrote nothing."),
+		good(RestoreRefused, on(DataRestored), "The last restore wrote nothing:"),
 		good(RestoreCancelled, on(DataRestored), "The last restore was given up, so records of its backup can be missing."),
 		good(Restored, on(DataRestored), "The restore has ended.").
 			because("The field status.restore.message keeps the agent's message."),

@@ -17,13 +17,13 @@ func SingleNode() []Entry {
 	provider := do("If this lasts, check whether provider-kubernetes is healthy", "kubectl get objects.kubernetes.m.crossplane.io -n <namespace>")
 	lastLog := do("To see why it exited", "kubectl logs <pod> -n <namespace> --previous")
 	describe := do("To see the error", "kubectl describe pod <pod> -n <namespace>")
-	goBack := do("To go back to the last image", "kubectl chroma upgrade apply <name> -n <namespace> --image <running>")
-	sizeBack := do("To keep the size", "kubectl patch chroma <name> -n <namespace> --type=merge -p", `{"spec":{"storage":{"size":"<size>"}}}`)
+	goBack := keepImage("To go back to the last image")
+	sizeBack := patch("To keep the size", `{"storage":{"size":"<size>"}}`)
 	events := do("To see why", "kubectl events -n <events> --for=<xr>")
 	retry := advise("Correct the cause. The function retries automatically.")
 	replaceDisk := do(
-		"Only if the disk of PVC <replaceable-pvc> is gone permanently, restore the latest backup on a new one",
-		"kubectl chroma restore latest --into <name> -n <namespace> --replace")
+		"Only if the disk of PVC <pvc> is gone permanently, restore the latest backup on a new one",
+		"kubectl chroma restore latest --into <name> -n <namespace> --replace").when(ReplaceablePVC)
 	return []Entry{
 		good(PodReady, on(ServerReady), "Pod <pod> is ready."),
 		waiting(PodStarting, on(ServerReady), "Pod <pod> is starting.", follow,
@@ -39,8 +39,8 @@ func SingleNode() []Entry {
 			do("To start the server", "kubectl chroma wake <name> -n <namespace>")),
 		waiting(Restoring, on(ServerReady), "The backup is being restored into the new volume.",
 			do("To follow it", "kubectl logs <pod> -n <namespace> -c restore -f")),
-		problem(RestoreFailed, on(ServerReady), "The backup was not restored.",
-			do("If the Secret of the repository is wrong, correct it. To restore another backup", "kubectl chroma restore ID --into <name> -n <namespace>")).
+		problem(RestoreFailed, on(ServerReady), "The backup was not restored:",
+			advise("If the Secret of the repository is wrong, correct it.").then(do("To restore another backup", "kubectl chroma restore ID --into <name> -n <namespace>"))).
 			because("Kubernetes repeats the restore from its beginning. The server starts only after a successful restore."),
 		problem(RestoreNeedsAgent, on(ServerReady), "The backup cannot be restored, because the agent cannot run. The server does not start without its data.",
 			advise("Correct the cause, or set agent.mode and agent.image in the installation's settings (the chart's value input, or install --input).")),
@@ -50,107 +50,119 @@ func SingleNode() []Entry {
 		waiting(AccessNeedsSecrets, on(ServerReady), "Pod <pod> waits for its volumes. The Secrets in spec.access must exist.",
 			do("To see what is missing", "kubectl events -n <namespace> --for=pod/<pod>"),
 			createToken()),
-		problem(NetworkPolicyRefused, on(ServerReady), "The API server refused the NetworkPolicy for spec.access.allowFrom.",
+		problem(NetworkPolicyRefused, on(ServerReady), "The API server refused the NetworkPolicy for spec.access.allowFrom:",
 			events,
-			do("To correct spec.access", "kubectl edit chroma <name> -n <namespace>")),
+			editSpec("To correct spec.access")),
 		waiting(Observing, on(ServerReady, UpgradeBlocked), "Crossplane has not yet read all objects that the function needs.",
-			do("If this lasts, Crossplane may lack a permission. To check", "kubectl chroma check <name> -n <namespace>")),
+			advise("If this lasts, Crossplane may lack a permission.").then(do("To check", "kubectl chroma check <name> -n <namespace>"))),
 		waiting(PVCPending, on(ServerReady), "provider-kubernetes is creating PVC <pvc>.", provider),
 		waiting(VersionRecordPending, on(ServerReady, UpgradeBlocked), "<version> starts when PVC <pvc> has its version record.", provider).
+			inGeneral("The wanted version starts when the PVC has its version record.").
 			because("The version record protects the data from older versions. So the function writes it before a server starts."),
 		waiting(ConfigPending, on(ServerReady), "Crossplane is writing the ConfigMap with the server's configuration.", follow),
 		waiting(WaitingForPredecessor, on(ServerReady), "<object> belongs to a deleted Chroma with the same name. The new Chroma starts after Kubernetes has deleted this object.",
 			follow,
 			provider).
+			inGeneral("An object belongs to a deleted Chroma with the same name. The new Chroma starts after Kubernetes has deleted this object.").
 			because("The deletion cannot be undone. While a Pod still uses a PVC, you can stop all writes and copy the data."),
 		problem(NameConflict, on(ServerReady, GatewayReady, BackupReady, ContinuousBackupReady),
 			"<object> already exists. The function did not create it and does not change it.",
-			do("Kubernetes deletes this PVC together with its owner. To keep the data, remove metadata.ownerReferences", "kubectl edit pvc <owned-pvc> -n <namespace>"),
-			do("To use the data of this PVC", "kubectl label pvc <free-pvc> -n <namespace> --overwrite "+
-				chroma.LabelChroma+"=<name> "+chroma.LabelManagedBy+"="+chroma.ManagedByOperator),
-			do("To let the function adopt this <vald-kind> and overwrite its spec", "kubectl label <type/name> -n <namespace> --overwrite "+valdv1.LabelManagedResource+"=<vald-kind>"),
-			do("Delete this object if it is not needed, or choose another name for your Chroma or Vald cluster. To see the object", "kubectl get <type/name> -n <namespace> -o yaml")),
+			advise("Kubernetes deletes this PVC together with its owner.").then(do("To keep the data, remove metadata.ownerReferences", "kubectl edit pvc <pvc> -n <namespace>")).when(OwnedPVC),
+			do("To use the data of this PVC", "kubectl label pvc <pvc> -n <namespace> --overwrite "+
+				chroma.LabelChroma+"=<name> "+chroma.LabelManagedBy+"="+chroma.ManagedByOperator).when(FreePVC),
+			do("To let the function adopt this <vald-kind> and overwrite its spec", "kubectl label <type/name> -n <namespace> --overwrite "+valdv1.LabelManagedResource+"=<vald-kind>").inGeneral("To let the function adopt this object and overwrite its spec"),
+			advise("Delete this object if it is not needed, or choose another name for your Chroma or Vald cluster.").then(do("To see the object", "kubectl get <type/name> -n <namespace> -o yaml"))).at("metadata.name").
+			inGeneral("An object already exists. The function did not create it and does not change it."),
 		problem(PVCLost, on(ServerReady, UpgradeBlocked), "The PVC with the data (<pvc>, UID <uid>) was deleted or replaced. The function does not start the server on another volume.",
-			do("To use the existing PVC <found-pvc>", "kubectl chroma volume accept <name> -n <namespace>"),
-			do("To fill a new PVC <missing-pvc> from the last backup",
-				"kubectl chroma restore latest --into <with-repository> -n <namespace> --replace"),
-			advise("Restore PVC <missing-pvc> from a volume snapshot, under this name."),
-			do("To start without the data, on a new PVC <missing-pvc>", "kubectl chroma volume accept <name> -n <namespace> --new")),
+			do("To use the existing PVC <pvc>", "kubectl chroma volume accept <name> -n <namespace>").when(FoundPVC),
+			do("To fill a new PVC <pvc> from the last backup",
+				"kubectl chroma restore latest --into <name> -n <namespace> --replace").when(HasRepository, MissingPVC),
+			advise("Restore PVC <pvc> from a volume snapshot, under this name.").when(MissingPVC),
+			do("To start without the data, on a new PVC <pvc>", "kubectl chroma volume accept <name> -n <namespace> --new").when(MissingPVC)).
+			inGeneral("The PVC with the data was deleted or replaced. The function does not start the server on another volume."),
 		problem(PVCTerminating, on(ServerReady, UpgradeBlocked), "PVC <pvc> is being deleted. Its data is lost when Pod <pod> stops, so the function does not replace the Pod.",
-			do("The deletion cannot be undone. Stop all writes. To move the data to a new volume, through a backup",
-				backUpNow+" && kubectl chroma restore latest --into <with-repository> -n <namespace> --replace"),
-			do("The deletion cannot be undone. Stop all writes. To copy the data now", "kubectl cp -n <namespace> <pod>:/data <name>-data")),
+			advise("The deletion cannot be undone. Stop all writes.").
+				then(do("To move the data to a new volume, through a backup", backUpNow+" && kubectl chroma restore latest --into <name> -n <namespace> --replace")).when(HasRepository),
+			advise("The deletion cannot be undone. Stop all writes.").then(do("To copy the data now", "kubectl cp -n <namespace> <pod>:/data <name>-data"))),
 		waiting(PVCReplacing, on(ServerReady, UpgradeBlocked), "A restore replaces PVC <pvc>. Kubernetes deletes the old one when no Pod uses it.",
 			do("To see these Pods", "kubectl describe pvc <pvc> -n <namespace>")),
 		problem(PVCInUse, on(ServerReady), "<object> uses PVC <pvc>. The server waits, because two servers on one volume damage the index.",
-			do("Wait until this object is finished, or delete it", "kubectl delete <type/name> -n <namespace>")),
-		problem(PVCRefused, on(ServerReady, UpgradeBlocked), "The API server refused to create or change PVC <pvc>.", events, retry),
-		problem(PodRefused, on(ServerReady, UpgradeBlocked), "The API server refused the Pod.",
-			do("The old Pod runs until the namespace allows the new one. Correct spec.resources, or ask an administrator to change the rule. To see the rule", "kubectl describe <rule> -n <namespace>"),
+			do("Wait until this object is finished, or delete it", "kubectl delete <type/name> -n <namespace>")).
+			inGeneral("Another Pod uses the PVC. The server waits, because two servers on one volume damage the index."),
+		problem(PVCRefused, on(ServerReady, UpgradeBlocked), "The API server refused to create or change PVC <pvc>:", events, retry),
+		problem(PodRefused, on(ServerReady, UpgradeBlocked), "The API server refused the Pod:",
+			advise("The old Pod runs until the namespace allows the new one. Correct spec.resources, or ask an administrator to change the rule.").then(do("To see the rule", "kubectl describe <rule> -n <namespace>")),
 			events,
-			do("Correct the cause. To try the new spec again", "kubectl chroma restart <retry> -n <namespace>"),
+			advise("Correct the cause.").then(do("To try the new spec again", "kubectl chroma restart <name> -n <namespace>")).when(CanRetry),
 			advise("Correct the cause. While no server runs, the function retries automatically.")).
 			because("If a ResourceQuota or LimitRange forbids the new Pod, the old Pod keeps running. After any other refusal, the server starts again with the last spec that was ready, if that version can read the data."),
-		problem(ServiceRefused, on(ServerReady), "The API server refused the Service.", events, retry),
-		problem(ConfigRefused, on(ServerReady), "The API server refused the ConfigMap.", events, retry),
-		problem(CrashLoopBackOff, on(ServerReady), "The server in Pod <pod> keeps exiting with code <exit-code>.", lastLog, goBack),
+		problem(ServiceRefused, on(ServerReady), "The API server refused the Service:", events, retry),
+		problem(ConfigRefused, on(ServerReady), "The API server refused the ConfigMap:", events, retry),
+		problem(CrashLoopBackOff, on(ServerReady), "The server in Pod <pod> keeps exiting with code <exit-code>.", lastLog, goBack).
+			inGeneral("The server in the Pod keeps exiting with an error."),
 		problem(ImagePullBackOff, on(ServerReady), "The node cannot pull the image <image>.",
-			do("Check the image name, the registry and the pull secrets. To see the error", "kubectl describe pod <pod> -n <namespace>"),
-			do("To correct the image", "kubectl edit chroma <name> -n <namespace>"),
+			advise("Check the image name, the registry and the pull secrets.").then(do("To see the error", "kubectl describe pod <pod> -n <namespace>")),
+			editSpec("To correct the image"),
 			goBack),
 		problem(ContainerError, on(ServerReady), "The container of Pod <pod> cannot be created.", describe, goBack),
 		problem(OOMKilled, on(ServerReady), "The server in Pod <pod> used more memory than its limit.",
-			do("To raise the memory limit", "kubectl edit chroma <name> -n <namespace>")),
+			editSpec("To raise the memory limit")),
 		problem(SegmentationFault, on(ServerReady), "The server in Pod <pod> crashed with a segmentation fault (exit code 139).", lastLog, goBack),
 		problem(IllegalInstruction, on(ServerReady), "The server in Pod <pod> needs a CPU instruction that its node does not have (exit code 132).",
-			do("To choose other nodes with a nodeSelector", "kubectl edit chroma <name> -n <namespace>"),
+			editSpec("To choose other nodes with a nodeSelector"),
 			goBack),
 		problem(Completed, on(ServerReady), "The server in Pod <pod> exited with code 0, although it should keep running.", lastLog, goBack).
 			because("Chroma also exits with code 0 after an error in its configuration."),
-		problem(Unschedulable, on(ServerReady), "No node can run Pod <pod>.",
-			do("PVC <replacing-pvc> has no volume yet. Provide one, or return to the old volume as the restore has advised. To see why",
-				"kubectl describe pvc <replacing-pvc> -n <namespace>"),
-			do("StorageClass <missing-class> does not exist. Create it, or delete the Chroma and its empty PVC, and create the Chroma again",
-				"kubectl delete -n <namespace> chroma/<name> pvc/<pvc>"),
-			do("PVC <unbound-pvc> has no volume and no data yet. If its size or StorageClass is wrong, delete the Chroma and the PVC, and create the Chroma again",
-				"kubectl delete -n <namespace> chroma/<name> pvc/<unbound-pvc>"),
-			do("Correct the cause. To see the events of the Pod", "kubectl describe pod <pod> -n <namespace>"),
-			advise("If no Node is in the zone of PVC <replaceable-pvc>, add one there. A cloud disk keeps its data meanwhile."),
+		problem(Unschedulable, on(ServerReady), "No node can run Pod <pod>:",
+			advise("PVC <pvc> has no volume yet. Provide one, or return to the old volume as the restore has advised.").
+				then(do("To see why", "kubectl describe pvc <pvc> -n <namespace>")).when(ReplacingPVC),
+			advise("StorageClass <missing-class> does not exist.").
+				then(do("Create it, or delete the Chroma and its empty PVC, and create the Chroma again", "kubectl delete -n <namespace> chroma/<name> pvc/<pvc>")),
+			advise("PVC <pvc> has no volume and no data yet.").
+				then(do("If its size or StorageClass is wrong, delete the Chroma and the PVC, and create the Chroma again", "kubectl delete -n <namespace> chroma/<name> pvc/<pvc>")).when(UnboundPVC),
+			advise("Correct the cause.").then(do("To see the events of the Pod", "kubectl describe pod <pod> -n <namespace>")),
+			advise("If no Node is in the zone of PVC <pvc>, add one there. A cloud disk keeps its data meanwhile.").when(ReplaceablePVC),
 			replaceDisk),
 		problem(VolumeNotMounted, on(ServerReady), "The volumes of Pod <pod> are not mounted yet.",
 			replaceDisk,
-			do("Kubernetes keeps trying. To see the cause", "kubectl events -n <namespace> --for=pod/<pod>")).
+			advise("Kubernetes keeps trying.").then(do("To see the cause", "kubectl events -n <namespace> --for=pod/<pod>"))).
 			because("The function reports this after 90 seconds. Only the events of the Pod tell a lost disk from other " +
 				"causes, and kubectl chroma status reads them."),
 		waiting(Evicted, on(ServerReady), "Pod <pod> was evicted from its node and will be replaced."),
 		problem(NodeLost, on(ServerReady, UpgradeBlocked, GatewayReady, BackupReady),
 			"Node <node> is not ready, and Pod <pod> may still run there.",
-			do("Restart the node. Only if it is shut down permanently, let Kubernetes delete its Pods",
-				"kubectl taint node <node> node.kubernetes.io/out-of-service=nodeshutdown:NoExecute")).
+			advise("Restart the node.").
+				then(do("Only if it is shut down permanently, let Kubernetes delete its Pods", "kubectl taint node <node> node.kubernetes.io/out-of-service=nodeshutdown:NoExecute"))).
 			because("Two servers on one volume would damage the data. So no other Pod replaces a server."),
-		problem(InvalidSpec, on(ServerReady, UpgradeBlocked), "The spec is invalid.",
-			do("A name cannot be changed. Delete the Chroma and create it with another name", "kubectl delete chroma <invalid-name> -n <namespace>"),
+		problem(InvalidSpec, on(ServerReady, UpgradeBlocked), "The spec is invalid:",
+			advise("A name cannot be changed.").then(do("Delete the Chroma and create it with another name", "kubectl delete chroma <name> -n <namespace>").forFile(".")).when(InvalidName),
 			createToken(),
 			do("To create the ServiceAccount", "kubectl create serviceaccount <service-account> -n <namespace>"),
-			do("To correct it", "kubectl edit chroma <name> -n <namespace>")),
+			editSpec("To correct it").unless(LacksTokens)),
 		problem(ClaimRequired, on(ServerReady), "This XChroma was created directly, and does nothing. Crossplane creates an XChroma for each Chroma.",
-			do("Create a Chroma instead, and delete this XChroma", "kubectl delete xchroma <name>")),
+			do("Create a Chroma instead, and delete this XChroma", "kubectl delete xchroma <name>").forFile(".")),
 		good(NotBlocked, on(UpgradeBlocked), "No change is blocked.", unneeded()),
 		problem(ImageRewritten, on(UpgradeBlocked), "A webhook changed the image from <image> to <rewritten>, which is another version.",
-			advise("Change the webhook so that it keeps the tag, or set <version> in spec.image.")),
-		problem(MetadataRefused, on(UpgradeBlocked), "The API server refused the labels or annotations of <object>.", events,
-			do("To correct spec.podMetadata or spec.storage.metadata", "kubectl edit chroma <name> -n <namespace>")),
-		problem(StorageNotShrunk, on(UpgradeBlocked), "PVC <pvc> has <size> and cannot shrink to <wanted-size>.", sizeBack),
-		problem(StorageNotGrown, on(UpgradeBlocked), "PVC <pvc> cannot grow to <wanted-size>: its StorageClass does not allow it.", sizeBack),
+			advise("Change the webhook so that it keeps the tag, or set <version> in spec.image.").
+				inGeneral("Change the webhook so that it keeps the tag, or set the wanted version in spec.image.")).
+			inGeneral("A webhook changed the image to another version."),
+		problem(MetadataRefused, on(UpgradeBlocked), "The API server refused the labels or annotations of <object>:", events,
+			editSpec("To correct spec.podMetadata or spec.storage.metadata")).
+			inGeneral("The API server refused the labels or annotations of an object."),
+		problem(StorageNotShrunk, on(UpgradeBlocked), "PVC <pvc> has <size> and cannot shrink to <wanted-size>.", sizeBack).inGeneral("The PVC cannot shrink."),
+		problem(StorageNotGrown, on(UpgradeBlocked), "PVC <pvc> cannot grow to <wanted-size>: its StorageClass does not allow it.", sizeBack).
+			inGeneral("The PVC cannot grow: its StorageClass does not allow it."),
 		problem(StorageFixed, on(UpgradeBlocked), "PVC <pvc> cannot change its size to <wanted-size> before it has a volume.",
-			do("The PVC has no data yet. If it gets no volume, delete the Chroma and the PVC, and create the Chroma again", "kubectl delete -n <namespace> chroma/<name> pvc/<unbound-pvc>"),
-			sizeBack),
+			advise("The PVC has no data yet.").then(do("If it gets no volume, delete the Chroma and the PVC, and create the Chroma again", "kubectl delete -n <namespace> chroma/<name> pvc/<pvc>")).when(UnboundPVC),
+			sizeBack).
+			inGeneral("The PVC cannot change its size before it has a volume."),
 	}
 }
 
 // unneeded annotation of a change that was allowed: it would silently allow the next one.
 func unneeded() Fix {
-	return do("Remove the annotation that is no longer needed", "kubectl annotate chroma <name> -n <namespace> <unneeded>-")
+	return do("Remove the annotation that is no longer needed", "kubectl annotate chroma <name> -n <namespace> <unneeded>-").
+		forFile(", remove <unneeded> from the file.")
 }
 
 // createToken is the fix for a missing Secret with the tokens.

@@ -6,6 +6,6 @@ import "slices"
 func Table() []Entry {
 	return slices.Concat(
 		SingleNode(), Volume(), Backup(), Continuous(), Restore(), Gateway(), Data(), Distributed(), Vald(),
-		Definition(), Crossplane(),
+		Definition(), Crossplane(), Lint(),
 	)
 }

@@ -13,7 +13,7 @@ func Vald() []Entry {
 
 // valdPhases is the part of the table for phases, switches and ignored fields. The phases have the messages of the Vald Operator instead.
 func valdPhases() []Entry {
-	edit := do("To change the spec", editVald)
+	edit := editVald("To change the spec")
 	operator := "vald-helm-operator-release vald-helm-operator --repo https://vald.vdaas.org/charts --set namespaced=false"
 	return []Entry{
 		waiting(Progressing, on(WaitingCreateVrs, ValdCompleted), "The function creates the ValdReleases, and the Vald Helm Operator deploys them.",
@@ -24,14 +24,12 @@ func valdPhases() []Entry {
 		problem(Failed, on(WaitingClusterCreate, WaitingCreateVrs, ValdCompleted), "The function cannot create or update all ValdReleases.", edit).
 			because("Existing ValdReleases stay unchanged until the cause is fixed. The function creates a deleted ValdRelease again."),
 		problem(ReleaseFailed, on(), "The Vald Helm Operator cannot deploy ValdRelease <vald-release>.",
-			do("The old Vald still has the namespace. Revert the change, or let the function replace all old Valds. "+
-				"That interrupts requests, and keeps only vectors on volumes",
-				"kubectl annotate valdoperatorrelease <switching-vald> -n <namespace> --overwrite "+
-					valdv1.AnnotationSwitchImmediately+"=true"),
-			do("Another Vald has this object. Use another namespace, or delete the object if that Vald is gone. "+
-				"To find its Pods, in its cluster", "kubectl get pods -A -l app.kubernetes.io/instance=<running-release>"),
-			do("ValdRelease <other-release> has no Pods. If it no longer exists, delete what it has left",
-				"kubectl delete clusterrole,clusterrolebinding,priorityclass -l app.kubernetes.io/name=vald,app.kubernetes.io/instance=<other-release>"),
+			advise("The old Vald still has the namespace. Revert the change, or let the function replace all old Valds.").
+				then(annotateVald("That interrupts requests, and keeps only vectors on volumes", valdv1.AnnotationSwitchImmediately+"=true")).when(OldValdInNamespace),
+			advise("Another Vald has this object. Use another namespace, or delete the object if that Vald is gone.").
+				then(do("To find its Pods, in its cluster", "kubectl get pods -A -l app.kubernetes.io/instance=<running-release>")),
+			advise("The other ValdRelease <other-release> has no Pods.").
+				then(do("If it no longer exists, delete what it has left", "kubectl delete clusterrole,clusterrolebinding,priorityclass -l app.kubernetes.io/name=vald,app.kubernetes.io/instance=<other-release>")),
 			edit,
 			do("To see the ValdRelease, in its cluster", "kubectl get valdrelease <vald-release> -n <namespace> -o yaml")).
 			because("The log of the Vald Helm Operator has the cause of a failed upgrade."),
@@ -44,29 +42,36 @@ func valdPhases() []Entry {
 			do("If it is installed, but watches only its own namespace",
 				"helm upgrade "+operator+" -n NAMESPACE --reuse-values --version VERSION")),
 		problem(SwitchUnconfirmed, on(SwitchPending), "The new Valds may not have the whole index yet. These old Valds still run: <clusters>.",
-			do("When a copy has verified the new Valds, and no client uses the old ones, delete them",
-				annotateVald+valdv1.AnnotationConfirmSwitch+"=<ids>"),
+			annotateVald("When a copy has verified the new Valds, and no client uses the old ones, delete them", valdv1.AnnotationConfirmSwitch+"=<ids>"),
 			do("To copy and verify the vectors before that",
-				"kubectl chroma copy vor/<name> vor/<name> -n <namespace> --source-context OLD --target-context NEW")). //nolint:dupword // Both sides.
+														"kubectl chroma copy vor/<name> vor/<name> -n <namespace> --source-context OLD --target-context NEW")).
+			inGeneral("The new Valds may not have the whole index yet. Some old Valds still run."). //nolint:dupword // Both sides.
 			because("An old Vald stays until you confirm the switch, because the function cannot see whether the new Vald has all vectors."),
 		waiting(SuccessorNotDeployed, on(SwitchPending), "These old Valds stay until the new ones are ready: <clusters>.",
-			do("To delete the old Valds now, even if clients use them", annotateVald+valdv1.AnnotationSwitchImmediately+"=true")).
+			annotateVald("To delete the old Valds now, even if clients use them", valdv1.AnnotationSwitchImmediately+"=true")).
+			inGeneral("Some old Valds stay until the new ones are ready.").
 			because("With the annotation " + valdv1.AnnotationSwitchImmediately + ", the function deletes old Valds as soon as the new ValdReleases exist, like the Vald Operator."),
 		problem(OldClusterUnreachable, on(SwitchPending), "provider-kubernetes cannot reach the clusters of these old Valds, so the function cannot delete them: <clusters>.",
-			do("To see why", "kubectl describe objects.kubernetes.m.crossplane.io -n <namespace>")),
+			do("To see why", "kubectl describe objects.kubernetes.m.crossplane.io -n <namespace>")).
+			inGeneral("provider-kubernetes cannot reach the clusters of some old Valds, so the function cannot delete them."),
 		good(SwitchComplete, on(SwitchPending), "Only the Valds of the spec run."),
 		problem(UnknownFields, on(FieldsIgnored), "A ValdRelease does not have these fields, so they have no effect: <fields>.",
-			do("To correct the overlay", editVald)).
+			editVald("To correct the overlay")).
+			inGeneral("A ValdRelease does not have some fields, so they have no effect.").
 			because("An overlay has the structure of a ValdRelease: its agent is in spec.agent."),
 		problem(VolumeSizeKept, on(FieldsIgnored), "The volumes of the agents keep their size in these clusters: <clusters>.",
-			do("Only a Vald in a new cluster gets the new size. If the current size is enough, "+
-				"set it in spec.agent.persistentVolume.size of the overlay", editVald)).
+			advise("Only a Vald in a new cluster gets the new size.").
+				then(editVald("If the current size is enough, "+
+					"set it in spec.agent.persistentVolume.size of the overlay"))).
+			inGeneral("The volumes of the agents keep their size in some clusters.").
 			because("Kubernetes cannot change the size of the volumes of an existing StatefulSet. All other changes take effect."),
 		problem(TooFewAgents, on(FieldsIgnored), "spec.vectorEngine.vald.gateway.indexReplica is above the number of agents in these clusters: <clusters>.",
-			do("To lower indexReplica, or to add machines for agents", editVald)).
+			editVald("To lower indexReplica, or to add machines for agents")).
+			inGeneral("spec.vectorEngine.vald.gateway.indexReplica is above the number of agents in some clusters.").
 			because("The gateway stores each replica of a vector in another agent. So a vector cannot have more replicas than there are agents."),
 		problem(AgentPoolEmpty, on(FieldsIgnored), "nodePools.agent has replicas: 0 for these roles: <roles>. The agents get their number and size from the pool general.",
-			do("To set the number of machines, or to remove the pool agent", editVald)).
+			editVald("To set the number of machines, or to remove the pool agent")).
+			inGeneral("nodePools.agent has replicas: 0 for some roles. The agents get their number and size from the pool general.").
 			because("Without require_match, the agents still run only on Nodes of the pool agent. If you remove the pool, they run in the pool general."),
 		problem(NodesNotVisible, on(FieldsIgnored), "node_pool.require_match checks the Nodes of Crossplane's cluster, but delivery: Objects writes the ValdReleases to other clusters.",
 			advise("Ask an administrator to set vald.config.operator.node_pool.require_match to false in the installation's settings (the chart's value input, or install --input).")).
@@ -77,6 +82,7 @@ func valdPhases() []Entry {
 				"kubectl chroma backup create vor/<name> -n <namespace> --wait && kubectl chroma restore latest --into vor/<name> -n <namespace> --only-missing"),
 			advise("Without spec.backup, run Vald's index correction.")).
 			because("The gateway chooses the agents of a vector when a client writes it."),
-		good(ConfigWithoutMeaning, on(), "The function ignores the keys of the configuration that configure the Vald Operator's own process: <keys>."),
+		good(ConfigWithoutMeaning, on(), "The function ignores the keys of the configuration that configure the Vald Operator's own process: <keys>.").
+			inGeneral("The function ignores the keys of the configuration that configure the Vald Operator's own process."),
 	}
 }

@@ -15,23 +15,22 @@ func valdProbes() []Entry {
 		problem(MetricsAPIUnavailable, on(), "The metrics API of the cluster is unavailable."+effect,
 			do("To see why", "kubectl describe apiservice v1beta1.metrics.k8s.io"),
 			do("When it is available, restart the discoverer", restart)).because(cause),
-		problem(AgentHasOtherIndex, on(), "The loaded index of an agent differs from the ValdRelease.",
-			do("To keep the vectors, restore the earlier settings before an agent restarts", editVald),
+		problem(AgentHasOtherIndex, on(), "The loaded index of an agent differs from the ValdRelease:",
+			editVald("To keep the vectors, restore the earlier settings before an agent restarts"),
 			advise("To give up the vectors, delete the agents' PVCs and Pods.")).
 			because("An agent reads these settings only when it starts. It then deletes each vector of another dimension."),
-		problem(AgentLostIndex, on(), "An agent has lost its index.",
+		problem(AgentLostIndex, on(), "An agent has lost its index:",
 			do("To add the missing vectors and replicas, and also vectors that you removed after the backup",
 				"kubectl chroma restore <larger> --into vor/<name> -n <namespace> --only-missing"),
-			do("Restore an earlier backup with --only-missing. To find one",
-				"kubectl chroma backup list vor/<vald-with-backups> -n <namespace>"),
+			advise("Restore an earlier backup with --only-missing.").
+				then(do("To find one", "kubectl chroma backup list vor/<name> -n <namespace>")).when(BackupFits),
 			do("If you do not need the vectors",
-				"kubectl chroma backup create vor/<name> -n <namespace> --confirm-loss <unconfirmed>"),
-			do("Without a backup, insert the vectors again, or run Vald's index correction if they have replicas. Then",
-				annotateVald+valdv1.AnnotationLossHandled+"=<lost-at>")).
+				"kubectl chroma backup create vor/<name> -n <namespace> --confirm-loss <larger>").when(LossUnconfirmed),
+			advise("Without a backup, insert the vectors again, or run Vald's index correction if they have replicas.").
+				then(annotateVald("Then", valdv1.AnnotationLossHandled+"=<lost-at>"))).
 			because("An agent that cannot load its index starts empty or with an earlier save, and becomes ready."),
-		problem(AgentStartedEmpty, on(), "An agent has restarted without an index, so it has lost any vectors that it had.",
-			do("If it had none, or after you have inserted them again",
-				annotateVald+valdv1.AnnotationLossHandled+"=<lost-at>")).
+		problem(AgentStartedEmpty, on(), "An agent has restarted without an index, so it has lost any vectors that it had:",
+			annotateVald("If it had none, or after you have inserted them again", valdv1.AnnotationLossHandled+"=<lost-at>")).
 			because("An agent that never had a vector saves no index either. Only a backup or a restore tells them apart."),
 	}
 }

@@ -4,64 +4,71 @@ package finding
 //
 // <collections> are the names of the collections that a finding is about.
 func Volume() []Entry {
+	const unknownFiles = "The agent protects its data only if it knows the files that the server writes. " +
+		"If this lasts while the server runs, update function-chroma, or take snapshots of the volume."
 	return append([]Entry{
 		good(Intact, on(DataIntact), "The start found no damage in the vector indexes, "+
 			"and a power failure cannot lose records. A full backup or repair checks the whole database."),
 		good(IndexRebuilt, on(DataIntact), "The agent built the vector indexes of <collections> again from Chroma's write-ahead log. No record is lost.").
+			inGeneral("The agent built the vector indexes of some collections again from Chroma's write-ahead log. No record is lost.").
 			because("This is normal after a restore, because a backup has no indexes. It also happens after a power failure, " +
 				"because Chroma never syncs its indexes to the disk."),
 		problem(IndexNotBuilt, on(DataIntact), "The vector indexes of <collections> are damaged, and the memory limit is too small to build them again. Until you raise "+
 			"the limit, requests to these collections fail. No record is lost.",
 			patch("To raise the memory limit", `{"resources":{"limits":{"memory":"<more-memory>"}}}`),
-			do("To choose another limit, or a larger Node", "kubectl edit chroma <name> -n <namespace>")),
+			editSpec("To choose another limit, or a larger Node")).
+			inGeneral("The vector indexes of some collections are damaged, and the memory limit is too small to build them again. Until you raise the limit, requests to these collections fail. No record is lost."),
 		problem(IndexDamaged, on(DataIntact), "The vector indexes of <collections> are damaged, and Chroma's write-ahead log cannot restore them. Chroma still serves the records, "+
 			"documents and metadata, but not all vectors.",
 			advise("Upsert the records of these collections again, with their vectors. An update does not repair the index."),
 			do("If you lack the vectors, go back to the latest complete backup, and give up all later writes",
-				"kubectl chroma restore latest --into <with-repository> -n <namespace> --replace")),
+				"kubectl chroma restore latest --into <name> -n <namespace> --replace").when(HasRepository)).
+			inGeneral("The vector indexes of some collections are damaged, and Chroma's write-ahead log cannot restore them. Chroma still serves the records, documents and metadata, but not all vectors."),
 		problem(DatabaseDamaged, on(DataIntact), "The database is damaged, so requests can fail or lack records. "+
-			"The agent no longer protects the data. SQLite's check of chroma.sqlite3 failed.",
+			"The agent no longer protects the data. SQLite's check of chroma.sqlite3 failed:",
 			do("To restore the latest backup on a new volume",
-				"kubectl chroma restore latest --into <backed-up> -n <namespace> --replace"),
-			do("To find a backup from before the damage", "kubectl chroma backup list <with-repository> -n <namespace>"),
-			do("Without a backup, rescue the readable records. To create a Chroma for them",
-				"kubectl chroma create <unprotected>-rescued -n <namespace> --apply"),
-			do("Without a backup, rescue the readable records. To create a Chroma with tokens for them",
-				"kubectl chroma create <protected>-rescued -n <namespace> --tokens --apply"),
+				"kubectl chroma restore latest --into <name> -n <namespace> --replace").when(HasBackup),
+			do("To find a backup from before the damage", "kubectl chroma backup list <name> -n <namespace>").when(HasRepository),
+			advise("Without a backup, rescue the readable records.").
+				then(do("To create a Chroma for them", "kubectl chroma create <name>-rescued -n <namespace> --apply")).unless(HasTokens),
+			advise("Without a backup, rescue the readable records.").
+				then(do("To create a Chroma with tokens for them", "kubectl chroma create <name>-rescued -n <namespace> --tokens --apply")).when(HasTokens),
 			do("To copy them", "kubectl chroma copy <name> <name>-rescued -n <namespace> --all-tenants")).
 			because("The database has the records and Chroma's write-ahead log, so the agent cannot build it again. " +
 				"A damaged database never becomes a backup. Each start checks it again, until it passes or is replaced."),
 		problem(ServerStalled, on(DataIntact),
 			"The server no longer applies Chroma's write-ahead log of <collections>, or may have damaged their indexes. Requests can fail.",
-			do("To let the agent repair the volume, restart the server", "kubectl chroma restart <kept-server> -n <namespace>"),
+			do("To let the agent repair the volume, restart the server", "kubectl chroma restart <name> -n <namespace>").when(ServerKept),
 			do("If the server stalls again, collect the details for a bug report", "kubectl chroma report <name> -n <namespace>")).
+			inGeneral("The server no longer applies Chroma's write-ahead log of some collections, or may have damaged their indexes. Requests can fail.").
 			because("One entry that Chroma cannot apply stops the writes to all collections. The agent notices this, " +
 				"and asks the function for one restart. Before the next server starts, the agent repairs the entry. " +
 				"DataIntact then says what it repaired. The agent also asks for a restart if the server was killed during writes."),
 		problem(DataMissing, on(DataIntact, ServerReady, DataRestored), "The volume has lost the data that an earlier server had on it.",
-			do("To restore the latest backup on a new volume", "kubectl chroma restore latest --into <emptied> -n <namespace> --replace"),
-			do("The server has started empty, so newer backups lack the data. To find the ID for restore --replace",
-				"kubectl chroma backup list <started-empty> -n <namespace>"),
+			do("To restore the latest backup on a new volume", "kubectl chroma restore latest --into <name> -n <namespace> --replace").when(AwaitsRestore),
+			advise("The server has started empty, so newer backups lack the data.").
+				then(do("To find the ID for restore --replace", "kubectl chroma backup list <name> -n <namespace>")).when(EmptyWithBackups),
 			advise("If the storage still has the old data, connect it again before you write new data."),
-			do("To start without the data", "kubectl chroma restore --cancel --into <emptied> -n <namespace>"),
-			do("To go on without the data", "kubectl chroma restart <without-backups> -n <namespace>")).
+			do("To start without the data", "kubectl chroma restore --cancel --into <name> -n <namespace>").when(AwaitsRestore),
+			do("To go on without the data", "kubectl chroma restart <name> -n <namespace>").when(EmptyWithoutBackups)).
 			because("The volume may now point to a different folder or disk, for example after a node was reinstalled."),
 		problem(LogIncomplete, on(DataIntact), "The data is intact, but a power failure can lose records of <collections>.",
-			do("To keep the log, which needs a restart", "kubectl patch chroma <unkept-log> -n <namespace> --type=merge -p "+
-				`{"spec":{"storage":{"keepLog":true}}} && kubectl chroma restart <name> -n <namespace>`),
-			do("The protection returns at the next start, if the present data fits. If needed, raise spec.storage.size first. To restart the server",
-				"kubectl chroma restart <name> -n <namespace>")).
+			do("To keep the log, which needs a restart", "kubectl patch chroma <name> -n <namespace> --type=merge -p "+
+				`{"spec":{"storage":{"keepLog":true}}} && kubectl chroma restart <name> -n <namespace>`).forFile(editTheFile).when(LogNotKept),
+			advise("The protection returns at the next start, if the present data fits. If needed, raise spec.storage.size first.").
+				then(do("To restart the server", "kubectl chroma restart <name> -n <namespace>"))).
+			inGeneral("The data is intact, but a power failure can lose records of some collections.").
 			because("The agent builds a damaged index again from Chroma's write-ahead log. The log needs about as much space as the vectors, and 15 % of the volume must stay free. " +
 				"The agent shortens the history before it gives up the log."),
 		problem(WithoutWAL, on(DataIntact), "The data is intact, but a power failure can undo the creation of a collection, and lose its records.",
 			advise("Move the data to a PVC on a local or block disk.")).
 			because("SQLite's WAL mode does not work on this volume, for example on NFS. Without it, SQLite does not sync the end of a transaction."),
 		problem(NotChecked, on(DataIntact), "The agent has not checked the data, so a power failure can damage it.",
-			do("To check the whole database", "kubectl chroma repair <damaged-copy> -n <namespace>"),
-			advise("Set <agent-setting> in the installation's settings (the chart's value input, or install --input). The next Pod then has the agent."),
-			advise("Correct the cause, or set another image in agent.image in the installation's settings (the chart's value input, or install --input). After an hour, the next Pod tries <agent-image> again."),
-			advise("This release of function-chroma does not know <new-version>. The agent protects its data only if it knows the files that the server writes. "+
-				"If this lasts while the server runs, update function-chroma, or take snapshots of the volume."),
+			do("To check the whole database", "kubectl chroma repair <name> -n <namespace>").when(DamagedCopy),
+			advise("Set agent.image in the installation's settings (the chart's value input, or install --input). The next Pod then has the agent.").when(NoAgentImage),
+			advise("Correct the cause, or set another image in agent.image in the installation's settings (the chart's value input, or install --input). After an hour, the next Pod tries the image <agent-image> again."),
+			advise("This release of function-chroma does not know <new-version>. "+unknownFiles).
+				inGeneral("This release of function-chroma does not know this version. "+unknownFiles),
 			do("To check the data, restart the server", "kubectl chroma restart <name> -n <namespace>")).
 			because("The agent checks the data before the server starts, and keeps Chroma's write-ahead log, from which it builds damaged indexes again."),
 		good(AgentDisabled, on(DataIntact), "The agent is disabled, so a power failure can damage the data.",
@@ -71,5 +78,5 @@ func Volume() []Entry {
 
 // OfEmptiedVolume says that the server of a Chroma waits for a restore, because its volume has lost the data.
 func OfEmptiedVolume(name string) Finding {
-	return Finding{Reason: DataMissing, Detail: "The server does not start on it.", Facts: Facts{"emptied": name}}
+	return Finding{Reason: DataMissing, Detail: "The server does not start on it.", Facts: Facts{"name": name}}.In(AwaitsRestore)
 }

@@ -26,6 +26,3 @@ const (
 	// FoundData is a target that had data before the object was created.
 	FoundData Found = "Data"
 )
-
-// MessageLatestAsks is in the message of a backup that a restore of latest would not choose by itself.
-const MessageLatestAsks = "A restore of latest would stop and ask for an ID"

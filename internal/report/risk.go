@@ -3,6 +3,7 @@ package report
 import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
+	"github.com/function-chroma/function-chroma/internal/exit"
 )
 
 // MessageUnkeptLog is the message of a volume whose server is told to delete its log.
@@ -63,5 +64,5 @@ func Emptied() chroma.VolumeStatus {
 	return chroma.VolumeStatus{State: chroma.VolumeRefused, Emptied: true, Message: "The volume has lost its database."}
 }
 
-// MessageDamage is in the error of a backup whose copy fails SQLite's check. Released agents write it too.
-const MessageDamage = "SQLite finds damage in chroma.sqlite3"
+// CodeDamaged is the exit code of a backup whose copy fails SQLite's check. Its termination message is text for users.
+const CodeDamaged = exit.Unhealthy

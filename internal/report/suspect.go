@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
 // MessageSuspectVectors is a warning that a status of any state can have.
@@ -12,12 +13,13 @@ const MessageSuspectVectors = "The agent took vectors from a damaged index, beca
 
 // HasSuspectVectors says whether a status has that warning.
 func HasSuspectVectors(status chroma.VolumeStatus) bool {
-	return strings.Contains(status.Message, MessageSuspectVectors)
+	return status.SuspectVectors || finding.SaysSuspectVectors.In(status.Message)
 }
 
 // WithSuspectVectors adds the warning if it applies. It comes first, because a long message loses its end.
 func WithSuspectVectors(status chroma.VolumeStatus, suspect bool) chroma.VolumeStatus {
-	if suspect && !HasSuspectVectors(status) {
+	status.SuspectVectors = status.SuspectVectors || suspect
+	if suspect && !finding.SaysSuspectVectors.In(status.Message) {
 		status.Message = strings.TrimSpace(MessageSuspectVectors + " " + status.Message)
 	}
 	return status

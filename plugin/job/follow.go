@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/function-chroma/function-chroma/internal/cluster"
+	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/status"
@@ -127,7 +128,7 @@ func (f *follower) copyLog(ctx context.Context, of attempt) error {
 		if progress := report.LastProgress(line); progress != nil {
 			line = status.DescribeProgress(progress)
 		}
-		isResult = isResult || f.omitsSuccess && strings.HasPrefix(line, "Restored ")
+		isResult = isResult || f.omitsSuccess && finding.SaysRestored.Begins(line)
 		switch text := strings.TrimSuffix(line, "\n"); {
 		case strings.HasPrefix(line, "{"):
 			f.document = line

@@ -2,7 +2,6 @@ package live
 
 import (
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -21,7 +20,7 @@ func (v *View) inferNode(name string) []*unstructured.Unstructured {
 	marked := hasServer && nodes.IsMarked(*reconcile.Convert[corev1.Pod](v.Pod.Object))
 	reported := slices.ContainsFunc(finding.Lookup(finding.NodeLost).Conditions, func(kind finding.ConditionType) bool {
 		condition := ConditionOf(v.XR, string(kind))
-		return condition.Reason == string(finding.NodeLost) && strings.Contains(condition.Message, "Node "+name+" ")
+		return condition.Reason == string(finding.NodeLost) && finding.Names(condition.Message, "Node", name)
 	})
 	ready := map[string]any{"type": "Ready", "status": "True"}
 	switch {

@@ -45,3 +45,9 @@ func withoutValues(text []byte, refusal error) error {
 	}
 	return errors.New(quotation.ReplaceAllString(refusal.Error(), "${1} "+mask))
 }
+
+// wrongValue is the end of an error about a type. It has the value, which can be a secret.
+var wrongValue = regexp.MustCompile(`(?m), got .*$`)
+
+// WithoutValues returns an error about types without the values.
+func WithoutValues(err error) string { return wrongValue.ReplaceAllString(err.Error(), "") }

@@ -11,15 +11,23 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	vald "github.com/function-chroma/function-chroma/apis/vald/v1"
+	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
 // A Problem of a field.
 type Problem struct {
 	Field, Message string
+	// Reason that the function would report. Empty: the check that has found the problem gives it its own.
+	Reason finding.Reason
 	// Warning: the API server can accept the object.
 	Warning bool
 	// Unknown: the field does not exist, and the rest of the object can be read.
 	Unknown bool
+}
+
+// HasErrors says whether one of the problems is no warning.
+func HasErrors(problems []Problem) bool {
+	return slices.ContainsFunc(problems, func(p Problem) bool { return !p.Warning })
 }
 
 // Problems of an object that need no schema of its kind: in its metadata, and in the spelling of our kinds.

@@ -29,10 +29,10 @@ type composition struct {
 }
 
 // addCompositions of the files of --composition.
-func (s *scene) addCompositions(objects []manifest.Object) error {
+func (s *Cluster) addCompositions(objects []manifest.Object) error {
 	hasOne := map[string]bool{}
 	for _, o := range objects {
-		hasOne[o.Source] = hasOne[o.Source] || o.GetKind() == kindComposition
+		hasOne[o.Source] = hasOne[o.Source] || o.GetKind() == KindComposition
 		if err := s.addComposition(o); err != nil {
 			return err
 		}
@@ -40,15 +40,15 @@ func (s *scene) addCompositions(objects []manifest.Object) error {
 	for _, o := range objects {
 		if !hasOne[o.Source] {
 			hasOne[o.Source] = true
-			s.findings = append(s.findings, v1.Finding{Source: o.Source, Level: v1.LevelWarning, Message: "--composition ignores this file, because it has no Composition. Give other objects to -f."})
+			s.ignore(v1.Finding{Source: o.Source, Message: "--composition ignores this file, because it has no Composition. Give other objects to -f."})
 		}
 	}
 	return nil
 }
 
 // addComposition if the object is one.
-func (s *scene) addComposition(o manifest.Object) error {
-	if o.GetKind() != kindComposition {
+func (s *Cluster) addComposition(o manifest.Object) error {
+	if o.GetKind() != KindComposition {
 		return nil
 	}
 	step, err := pipeline.Find(o.Unstructured)
@@ -59,7 +59,7 @@ func (s *scene) addComposition(o manifest.Object) error {
 		return fmt.Errorf("%s: Composition %s, step %s: %w", o.Source, o.GetName(), step.Name, err)
 	}
 	if step.Input["claims"] != nil {
-		s.warnf(o, "input.claims", "claims is the old name of pvcs. Rename the field.")
+		s.assumef(o, "input.claims", "claims is the old name of pvcs. Rename the field.")
 	}
 	kind, added := pipeline.For(o.Unstructured), composition{name: o.GetName(), source: o.Source, labels: o.GetLabels(), input: step.Input}
 	// -f and --composition can name the same file.
@@ -68,8 +68,8 @@ func (s *scene) addComposition(o manifest.Object) error {
 	return nil
 }
 
-// allowAnyNodes changes settings that require Nodes with certain labels: files do not have the Nodes.
-func (s *scene) allowAnyNodes() {
+// AllowAnyNodes changes settings that require Nodes with certain labels: files do not have the Nodes.
+func (s *Cluster) AllowAnyNodes() {
 	s.installation.allowAnyNodes()
 	for _, ofKind := range s.compositions {
 		for i := range ofKind {
@@ -87,17 +87,17 @@ func (c *composition) allowAnyNodes() {
 	}
 }
 
-// valdSettingsOf an object are in its Composition, or else in the installation.
-func (s *scene) valdSettingsOf(object manifest.Object) composition {
-	chosen, _ := s.compositionOf(object)
-	if _, replaces := chosen.input["vald"]; replaces {
-		return chosen
+// WrongNodes names the settings of an object if they require Nodes in Crossplane's cluster, and deliver Vald to other clusters.
+func (s *Cluster) WrongNodes(object manifest.Object) (settings string) {
+	chosen, _ := s.CompositionOf(object)
+	if _, replaces := chosen.input["vald"]; !replaces {
+		chosen = s.installation
 	}
-	return s.installation
+	return map[bool]string{true: chosen.String()}[chosen.checksWrongNodes]
 }
 
 // composedKind is the kind that a Composition for the object names: for a claim, XChroma.
-func (s *scene) composedKind(object manifest.Object) schema.GroupVersionKind {
+func (s *Cluster) composedKind(object manifest.Object) schema.GroupVersionKind {
 	if s.isClaim(object) {
 		return cluster.XChroma()
 	}
@@ -105,7 +105,7 @@ func (s *scene) composedKind(object manifest.Object) schema.GroupVersionKind {
 }
 
 // choiceOf an object: the name or the labels of the Composition that it wants, and the field that says so.
-func (s *scene) choiceOf(object manifest.Object) (name string, selector map[string]string, field string) {
+func (s *Cluster) choiceOf(object manifest.Object) (name string, selector map[string]string, field string) {
 	path := []string{"spec", "crossplane"}
 	if s.composedKind(object) == cluster.XChroma() {
 		path = path[:1]
@@ -119,16 +119,16 @@ func (s *scene) choiceOf(object manifest.Object) (name string, selector map[stri
 	return name, selector, strings.Join(path, ".") + ".compositionRef"
 }
 
-// compositionOf an object, by its compositionRef or compositionSelector. In doubt it is the last one, with a warning.
-func (s *scene) compositionOf(object manifest.Object) (composition, *manifest.Problem) {
+// CompositionOf an object, by its compositionRef or compositionSelector. In doubt it is the last one, with a warning.
+func (s *Cluster) CompositionOf(object manifest.Object) (composition, []manifest.Problem) {
 	kind := s.composedKind(object)
 	name, selector, field := s.choiceOf(object)
 	all := s.compositions[kind]
 	matching := slices.DeleteFunc(slices.Clone(all), func(c composition) bool {
 		return name != "" && c.name != name || name == "" && !labels.SelectorFromSet(selector).Matches(c.labels)
 	})
-	warning := func(format string, args ...any) *manifest.Problem {
-		return &manifest.Problem{Field: field, Warning: true, Message: fmt.Sprintf(format, args...)}
+	warning := func(format string, args ...any) []manifest.Problem {
+		return []manifest.Problem{{Field: field, Warning: true, Message: fmt.Sprintf(format, args...)}}
 	}
 	// Crossplane writes this name into each object that uses the Composition of our package.
 	packaged := strings.ToLower(kind.Kind) + "s." + kind.Group
@@ -165,8 +165,8 @@ func (c composition) String() string {
 	return fmt.Sprintf("Composition %s of %s", c.name, c.source)
 }
 
-// settings of the function for an object.
-func (s *scene) settings(object manifest.Object) (settings.Settings, error) {
-	chosen, _ := s.compositionOf(object)
+// Settings of the function for an object.
+func (s *Cluster) Settings(object manifest.Object) (settings.Settings, error) {
+	chosen, _ := s.CompositionOf(object)
 	return settings.Parse(chosen.input, s.environment())
 }

@@ -12,7 +12,6 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
@@ -30,9 +29,10 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
+// AnnotationRole marks a composed object.
 const (
-	annotationRole  = "crossplane.io/composition-resource-name"
-	kindComposition = "Composition"
+	AnnotationRole  = "crossplane.io/composition-resource-name"
+	KindComposition = "Composition"
 )
 
 // Files with composites, for render and lint.
@@ -95,19 +95,19 @@ func (f *Files) AddSourceFlags(flags *pflag.FlagSet, kinds string) {
 	flags.StringSliceVar(&f.compositions, "composition", nil, "files with Compositions that have settings for the function")
 }
 
-// scene is the cluster that the files describe.
-type scene struct {
-	// objects of -f and --required, in the order of the files. The composites are among them.
-	objects, composites []manifest.Object
+// A Cluster is what the files describe.
+type Cluster struct {
+	// Objects of -f and --required, in the order of the files. The composites are among them.
+	Objects, Composites []manifest.Object
 	// observed are the composed objects of the only composite.
 	observed []manifest.Object
-	// previous are the ValdOperatorReleases, Compositions and ConfigMaps of --previous. It is nil without this flag.
-	previous map[store.Key]manifest.Object
-	// hasCluster says that a real cluster has the Compositions that the files lack.
-	hasCluster bool
-	// others are the objects beside the composites, and byNamespace the same for a simulation that needs them all.
-	others      preview.Pool
-	byNamespace map[string][]manifest.Object
+	// Previous are the ValdOperatorReleases, Compositions and ConfigMaps of --previous. It is nil without this flag.
+	Previous map[store.Key]manifest.Object
+	// IsReal says that a real cluster has the Compositions that the files lack.
+	IsReal bool
+	// Others are the objects beside the composites, and ByNamespace the same for a simulation that needs them all.
+	Others      preview.Pool
+	ByNamespace map[string][]manifest.Object
 	// running are the namespaces in which the files have composed objects.
 	running map[string]bool
 	// compositions of this function by kind of composite, in the order of the files.
@@ -117,24 +117,18 @@ type scene struct {
 	// installation has the settings for all Compositions. It has no name.
 	installation composition
 	claims       bool
-	// findings about the files and the Compositions.
-	findings []v1.Finding
-	// incomplete says that some files of -f cannot be read, or that none has a composite. The rest can still be checked.
-	incomplete error
-	// storage that the composites so far request, by namespace.
-	storage map[string]corev1.ResourceList
-
-	// fields of the kinds in which a field was unknown.
-	fields   map[definition.Kind]manifest.Fields
-	defaults definition.Defaults
+	// Findings are the parts of the files that cannot be read or used, and the settings that had to be assumed.
+	Findings []v1.Finding
+	// Incomplete says that some files of -f cannot be read, or that none has a composite. The rest can still be checked.
+	Incomplete error
+	defaults   definition.Defaults
 }
 
-// scene of the files. Objects beside the composites are part of the cluster.
-func (f *Files) scene() (*scene, error) {
-	s := &scene{
-		claims: f.claims, others: preview.Pool{}, byNamespace: map[string][]manifest.Object{}, running: map[string]bool{},
-		compositions: map[schema.GroupVersionKind][]composition{},
-		storage:      map[string]corev1.ResourceList{}, fields: map[definition.Kind]manifest.Fields{}, named: map[string]bool{},
+// Read the files. Objects beside the composites are part of the cluster.
+func (f *Files) Read() (*Cluster, error) {
+	s := &Cluster{
+		claims: f.claims, Others: preview.Pool{}, ByNamespace: map[string][]manifest.Object{}, running: map[string]bool{},
+		compositions: map[schema.GroupVersionKind][]composition{}, named: map[string]bool{},
 	}
 	if err := s.readInput(f); err != nil {
 		return nil, err
@@ -144,124 +138,121 @@ func (f *Files) scene() (*scene, error) {
 	}
 	var given, compositions, required []manifest.Object
 	var errs [5]error
-	given, s.incomplete = s.read(f, f.composites)
+	given, s.Incomplete = s.read(f, f.composites)
 	compositions, errs[0] = s.read(f, f.compositions)
 	required, errs[1] = s.read(f, f.required)
 	s.observed, errs[2] = s.read(f, f.observed)
 	s.defaults, errs[3] = definition.NewDefaults()
 	errs[4] = s.readPrevious(f)
 	if err := errors.Join(errs[:]...); err != nil {
-		return nil, errors.Join(s.incomplete, err)
+		return nil, errors.Join(s.Incomplete, err)
 	}
 	if err := s.addCompositions(compositions); err != nil {
 		return nil, err
 	}
-	s.objects = slices.Concat(given, required)
-	if err := s.findInstallation(s.objects); err != nil {
+	s.Objects = slices.Concat(given, required)
+	if err := s.findInstallation(s.Objects); err != nil {
 		return nil, err
 	}
-	for i, o := range s.objects {
-		o.Complete(namespaceFor(o, cmp.Or(f.Namespace, simulator.Namespace)))
+	for i, o := range s.Objects {
+		o.Complete(NamespaceFor(o, cmp.Or(f.Namespace, simulator.Namespace)))
 		if i < len(given) && o.Composite() {
-			s.composites = append(s.composites, o)
+			s.Composites = append(s.Composites, o)
 			continue
 		}
-		s.findings = append(s.findings, findingsOf(o, generatedNamesIn(o))...)
 		// A repository can have Compositions of other functions.
 		if err := s.addComposition(o); err != nil && !errors.Is(err, pipeline.ErrNoStep) {
 			return nil, err
 		}
-		composed := o.GetAnnotations()[annotationRole] != ""
+		composed := o.GetAnnotations()[AnnotationRole] != ""
 		if composed && o.GetUID() != "" && store.At[any](o.Unstructured, "metadata", "managedFields") == nil {
 			continue // kubectl get has left out which fields the function applied. The simulation composes the object again.
 		}
-		s.others.Add(o.Unstructured)
+		s.Others.Add(o.Unstructured)
 		s.running[o.GetNamespace()] = s.running[o.GetNamespace()] || composed
-		s.byNamespace[o.GetNamespace()] = append(s.byNamespace[o.GetNamespace()], o)
+		s.ByNamespace[o.GetNamespace()] = append(s.ByNamespace[o.GetNamespace()], o)
 	}
 	s.detectClaims()
-	for _, o := range s.composites {
+	for _, o := range s.Composites {
 		name, _, _ := s.choiceOf(o)
 		s.named[name] = true
 	}
-	s.warnOfDuplicates()
 	// An object with a problem can be a mistyped Chroma.
-	if s.incomplete == nil && len(s.composites) == 0 && !slices.ContainsFunc(given, func(o manifest.Object) bool { return hasErrors(findingsOf(o, o.Problems())) }) {
-		s.incomplete = exit.Errorf(exit.Usage, "the files contain no %s and no %s", chroma.Kind, vald.Kind)
-		s.objects = nil
+	isInvalid := func(o manifest.Object) bool { return manifest.HasErrors(o.Problems()) }
+	if s.Incomplete == nil && len(s.Composites) == 0 && !slices.ContainsFunc(given, isInvalid) {
+		s.Incomplete = exit.Errorf(exit.Usage, "the files contain no %s and no %s", chroma.Kind, vald.Kind)
+		s.Objects = nil
 	}
 	return s, nil
 }
 
 // read the objects for a cluster. After an error, they are those of the other files.
-func (s *scene) read(f *Files, names []string) ([]manifest.Object, error) {
+func (s *Cluster) read(f *Files, names []string) ([]manifest.Object, error) {
 	if len(names) == 0 {
 		return nil, nil
 	}
 	content, err := manifest.ReadContent(f.Stdin, f.recursive, names...)
 	for _, file := range content.Unreadable {
-		s.findings = append(s.findings, v1.Finding{Source: file.Source, Line: file.Line, Level: v1.LevelError, Message: file.Message})
+		s.Findings = append(s.Findings, v1.Finding{Source: file.Source, Line: file.Line, Reason: string(finding.FileUnreadable), Level: v1.LevelError, Message: file.Message})
 	}
 	for _, part := range content.Skipped {
-		s.findings = append(s.findings, v1.Finding{Source: part.Source, Line: part.Line, Level: v1.LevelWarning, Message: part.Message})
+		s.ignore(v1.Finding{Source: part.Source, Line: part.Line, Message: part.Message})
 	}
 	for _, source := range content.Foreign {
 		if source != filepath.Clean(f.input) {
-			s.findings = append(s.findings, v1.Finding{Source: source, Level: v1.LevelWarning,
-				Message: "skipped, because it has no apiVersion and no kind. If it is a manifest, set both. kubectl apply refuses this file."})
+			s.ignore(v1.Finding{Source: source, Message: "skipped, because it has no apiVersion and no kind. If it is a manifest, set both. kubectl apply refuses this file."})
 		}
 	}
 	for _, key := range content.Repeated {
-		s.findings = append(s.findings, v1.Finding{Source: key.Source, Line: key.Line, Field: key.Key, Level: v1.LevelWarning, Message: fmt.Sprintf(
+		s.ignore(v1.Finding{Source: key.Source, Line: key.Line, Field: key.Key, Message: fmt.Sprintf(
 			"line %d repeats this key of line %d, and only the last value counts. Remove one key, or put a line with --- between two objects.", key.Line, key.First)})
 	}
 	return slices.DeleteFunc(content.Objects, func(o manifest.Object) bool {
 		if o.GroupVersionKind().Group != manifest.GroupKustomize {
 			return false
 		}
-		s.warnf(o, "", "only Kustomize reads this file, so the other files count without its changes. To check the result: kustomize build %s | kubectl chroma lint -",
-			finding.Quote(filepath.Dir(o.Source)))
+		s.ignore(FindingOf(o, manifest.Problem{Message: "only Kustomize reads this file, so the other files count without its changes. " +
+			"To check the result: kustomize build " + finding.Quote(filepath.Dir(o.Source)) + " | kubectl chroma lint -"}))
 		return true
 	}), err
 }
 
-func (s *scene) warnf(about manifest.Object, field, format string, args ...any) {
-	s.findings = append(s.findings, findingsOf(about, []manifest.Problem{{Field: field, Warning: true, Message: fmt.Sprintf(format, args...)}})...)
+// ignore warns of a part of the files that does not count.
+func (s *Cluster) ignore(part v1.Finding) {
+	part.Level, part.Reason = v1.LevelWarning, string(finding.PartIgnored)
+	s.Findings = append(s.Findings, part)
+}
+
+// assumef warns of settings that the files leave open.
+func (s *Cluster) assumef(about manifest.Object, field, format string, args ...any) {
+	s.Findings = append(s.Findings, FindingOf(about, manifest.Problem{Reason: finding.SettingsAssumed, Field: field, Warning: true, Message: fmt.Sprintf(format, args...)}))
+}
+
+// FindingOf a problem, with its line. Without a field, that is the usual one of its reason, or the first that the message names.
+func FindingOf(object manifest.Object, problem manifest.Problem) v1.Finding {
+	field := cmp.Or(problem.Field, finding.Lookup(problem.Reason).Field, finding.FieldIn(problem.Message))
+	return v1.Finding{
+		Source: object.Source, Line: object.Line(field), Object: object.Title(), Field: problem.Field, Reason: string(problem.Reason),
+		Message: manifest.MaskCredentials(problem.Message), Level: map[bool]string{false: v1.LevelError, true: v1.LevelWarning}[problem.Warning],
+	}
 }
 
 // detectClaims without --claims. A cluster serves Chroma either as a claim or as a composite, so one object decides for all.
-func (s *scene) detectClaims() {
-	s.claims = s.claims || slices.ContainsFunc(s.composites, func(o manifest.Object) bool { return o.GetKind() == chroma.KindXChroma })
-	for _, o := range s.composites {
+func (s *Cluster) detectClaims() {
+	s.claims = s.claims || slices.ContainsFunc(s.Composites, func(o manifest.Object) bool { return o.GetKind() == chroma.KindXChroma })
+	for _, o := range s.Composites {
 		if field := fieldOfClaims(o.Unstructured); !s.claims && o.GetKind() == chroma.Kind && field != "" {
 			s.claims = true
-			s.warnf(o, "spec."+field, "only a claim has this field, so all Chromas count as claims. If your cluster has claims, add --claims. "+
+			s.assumef(o, "spec."+field, "only a claim has this field, so all Chromas count as claims. If your cluster has claims, add --claims. "+
 				"If not, Crossplane's fields belong in spec.crossplane.")
 		}
 	}
 }
 
-// warnOfDuplicates in one folder. Other folders can be for other clusters.
-func (s *scene) warnOfDuplicates() {
-	type place struct {
-		folder string
-		key    store.Key
-	}
-	first := map[place]string{}
-	for _, o := range s.composites {
-		at := place{filepath.Dir(o.Source), store.KeyOf(o.Unstructured)}
-		if source, found := first[at]; !found {
-			first[at] = o.Source
-		} else if o.GetName() != "" && o.GetGenerateName() == "" {
-			s.warnf(o, "metadata.name", "%s already has this object, and kubectl applies one over the other. Remove or rename one of them.", source)
-		}
-	}
-}
-
-// namespaceFor an object that names none. It is empty for the cluster-scoped kinds that matter to a simulation.
-func namespaceFor(o manifest.Object, namespace string) string {
+// NamespaceFor an object that names none. It is empty for the cluster-scoped kinds that matter to a simulation.
+func NamespaceFor(o manifest.Object, namespace string) string {
 	if strings.HasPrefix(o.GetKind(), "Cluster") || slices.Contains([]string{
-		chroma.KindXChroma, kindComposition, "Namespace", "Node", "StorageClass", "PriorityClass", "PersistentVolume", "CustomResourceDefinition", "FunctionRevision",
+		chroma.KindXChroma, KindComposition, "Namespace", "Node", "StorageClass", "PriorityClass", "PersistentVolume", "CustomResourceDefinition", "FunctionRevision",
 	}, o.GetKind()) {
 		return ""
 	}
@@ -281,12 +272,12 @@ func fieldOfClaims(object *unstructured.Unstructured) string {
 	return ""
 }
 
-func (s *scene) isClaim(object manifest.Object) bool {
+func (s *Cluster) isClaim(object manifest.Object) bool {
 	return s.claims && object.GetKind() == chroma.Kind
 }
 
-// definition of an object.
-func (s *scene) definition(object manifest.Object) definition.Kind {
+// Definition of an object.
+func (s *Cluster) Definition(object manifest.Object) definition.Kind {
 	switch {
 	case object.GetKind() == vald.Kind:
 		return definition.KindValdOperatorRelease

@@ -16,7 +16,7 @@ the Helm chart. Without --input, the command takes them from the output of insta
 section of a Composition's Input, like images, replaces that whole section of the installation.`
 
 // readInput reads the settings of the installation from the file of --input.
-func (s *scene) readInput(f *Files) error {
+func (s *Cluster) readInput(f *Files) error {
 	if f.input == "" {
 		return nil
 	}
@@ -30,7 +30,7 @@ func (s *scene) readInput(f *Files) error {
 }
 
 // findInstallation takes the settings from the output of install among the objects, unless --input has named them.
-func (s *scene) findInstallation(objects []manifest.Object) error {
+func (s *Cluster) findInstallation(objects []manifest.Object) error {
 	if s.installation.source != "" {
 		return nil
 	}
@@ -49,14 +49,14 @@ func (s *scene) findInstallation(objects []manifest.Object) error {
 		case s.installation.source == "":
 			s.installation = composition{source: object.Source, input: input}
 		case !reflect.DeepEqual(input, s.installation.input):
-			s.warnf(object, "", "these settings differ from those in %s, which the result uses. Choose with --input.", s.installation.source)
+			s.assumef(object, "", "these settings differ from those in %s, which the result uses. Choose with --input.", s.installation.source)
 		}
 	}
 	return nil
 }
 
 // environment of the function, with the settings of the installation.
-func (s *scene) environment() settings.Environment {
+func (s *Cluster) environment() settings.Environment {
 	out := preview.Offline()
 	out.Input = s.installation.input
 	return out

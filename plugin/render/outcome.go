@@ -1,6 +1,7 @@
 package render
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -95,30 +96,21 @@ func plain(object *unstructured.Unstructured) *unstructured.Unstructured {
 
 // judge notes whether the function refuses a composite, or its server does not become ready.
 func (o *outcome) judge(name string, conditions []reconcile.Condition) {
-	if blocked := conditionIn(conditions, finding.UpgradeBlocked); blocked.Status == metav1.ConditionTrue {
-		o.refused = append(o.refused, fmt.Errorf("%s is refused: %s: %s", name, blocked.Reason, messageInFile(blocked)))
-		return
-	}
-	if synced := conditionIn(conditions, conditionSynced); synced.Status != metav1.ConditionTrue {
-		o.unhealthy = append(o.unhealthy, fmt.Errorf("%s is not synced: %s", name, messageInFile(synced)))
-		return
-	}
-	cause := conditionIn(conditions, "Ready")
-	if cause.Status == metav1.ConditionTrue {
-		return
-	}
-	for _, kind := range []finding.ConditionType{
-		finding.WaitingClusterCreate, finding.WaitingCreateVrs, finding.ValdCompleted, finding.ServerReady,
-	} {
-		if c := conditionIn(conditions, kind); c.Status != "" && c.Status != metav1.ConditionTrue {
-			cause = c
-			break
+	ready := ConditionIn(conditions, finding.Ready)
+	cause := worst(conditions, func(c reconcile.Condition) bool {
+		if c.Type == finding.UpgradeBlocked {
+			return fails(c)
 		}
+		return c.Type.Rank() <= finding.ServerReady.Rank() && c.Status != metav1.ConditionTrue
+	})
+	switch {
+	case cause.Type == finding.UpgradeBlocked:
+		o.refused = append(o.refused, fmt.Errorf("%s is refused: %s: %s", name, cause.Reason, MessageOf(cause)))
+	case cause.Type == finding.Synced:
+		o.unhealthy = append(o.unhealthy, fmt.Errorf("%s is not synced: %s", name, MessageOf(cause)))
+	case ready.Status != metav1.ConditionTrue && cause.Reason != finding.Hibernated: // The file asks for a hibernation.
+		o.unhealthy = append(o.unhealthy, fmt.Errorf("%s does not become ready: %s: %s", name, cmp.Or(cause.Reason, ready.Reason), cmp.Or(MessageOf(cause), ready.Message)))
 	}
-	if cause.Reason == finding.Hibernated {
-		return // The file asks for this.
-	}
-	o.unhealthy = append(o.unhealthy, fmt.Errorf("%s does not become ready: %s: %s", name, cause.Reason, messageInFile(cause)))
 }
 
 // verdictOf all simulations, with the exit code.

@@ -9,7 +9,6 @@ import (
 
 	"github.com/spf13/pflag"
 	"google.golang.org/protobuf/types/known/structpb"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
@@ -19,8 +18,6 @@ import (
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/settings"
-	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
-	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
 	"github.com/function-chroma/function-chroma/plugin/manifest/pipeline"
 	"github.com/function-chroma/function-chroma/plugin/preview"
@@ -34,7 +31,7 @@ func (f *Files) AddPreviousFlag(flags *pflag.FlagSet) {
 }
 
 // readPrevious reads the earlier manifests. Their warnings no longer matter.
-func (s *scene) readPrevious(f *Files) error {
+func (s *Cluster) readPrevious(f *Files) error {
 	if len(f.previous) == 0 {
 		return nil
 	}
@@ -42,46 +39,46 @@ func (s *scene) readPrevious(f *Files) error {
 	if err != nil {
 		return fmt.Errorf("--previous: %w", err)
 	}
-	s.previous = map[store.Key]manifest.Object{}
+	s.Previous = map[store.Key]manifest.Object{}
 	for _, object := range objects {
 		if object.GetKind() != valdv1.Kind && !isConfiguration(object) {
 			continue
 		}
-		object.Complete(namespaceFor(object, cmp.Or(f.Namespace, simulator.Namespace)))
+		object.Complete(NamespaceFor(object, cmp.Or(f.Namespace, simulator.Namespace)))
 		key := store.KeyOf(object.Unstructured)
-		if first, twice := s.previous[key]; twice {
+		if first, twice := s.Previous[key]; twice {
 			return exit.Errorf(exit.Usage, "--previous: %s is in %s and in %s. Name only one file", object.Title(), first.Source, object.Source)
 		}
-		s.previous[key] = object
+		s.Previous[key] = object
 	}
 	return nil
 }
 
 // isConfiguration says whether an object can change a ValdRelease: a Composition has settings, and a ConfigMap can have the template.
 func isConfiguration(object manifest.Object) bool {
-	return object.GetKind() == kindComposition || object.GroupVersionKind() == cluster.ConfigMap()
+	return object.GetKind() == KindComposition || object.GroupVersionKind() == cluster.ConfigMap()
 }
 
-// earlier returns the scene with the earlier Compositions and ConfigMaps. Those that --previous lacks count as unchanged.
-func (s *scene) earlier() (*scene, error) {
+// earlier returns the Cluster with the earlier Compositions and ConfigMaps. Those that --previous lacks count as unchanged.
+func (s *Cluster) earlier() (*Cluster, error) {
 	out := *s
-	out.others, out.compositions = s.others.Clone(), map[schema.GroupVersionKind][]composition{}
+	out.Others, out.compositions = s.Others.Clone(), map[schema.GroupVersionKind][]composition{}
 	for kind, all := range s.compositions {
 		out.compositions[kind] = slices.DeleteFunc(slices.Clone(all), func(c composition) bool {
-			_, replaced := s.previous[store.Key{GVK: cluster.Composition(), Name: c.name}]
+			_, replaced := s.Previous[store.Key{GVK: cluster.Composition(), Name: c.name}]
 			return replaced
 		})
 	}
-	for _, key := range slices.SortedFunc(maps.Keys(s.previous), store.Key.Compare) {
-		object := s.previous[key]
+	for _, key := range slices.SortedFunc(maps.Keys(s.Previous), store.Key.Compare) {
+		object := s.Previous[key]
 		if key.GVK == cluster.ConfigMap() {
-			out.others.Add(object.Unstructured)
+			out.Others.Add(object.Unstructured)
 		}
 		if err := out.addComposition(object); err != nil && !errors.Is(err, pipeline.ErrNoStep) {
 			return nil, fmt.Errorf("--previous: %w", err)
 		}
 	}
-	out.allowAnyNodes()
+	out.AllowAnyNodes()
 	return &out, nil
 }
 
@@ -89,53 +86,32 @@ func (s *scene) earlier() (*scene, error) {
 type ValdChange struct {
 	manifest.Object
 
-	scene *scene
+	cluster *Cluster
 }
 
-// ValdChanges returns the ValdOperatorReleases of files that the API server would accept.
-func ValdChanges(f factory.Factory, files Files) (changes []ValdChange, err error) {
-	s, err := files.scene()
-	if err != nil {
-		return nil, err
-	}
-	s.hasCluster = s.previous == nil
-	if err := s.validate(f.Streams.ErrOut); err != nil {
-		return nil, err
-	}
-	if !s.hasCluster {
-		s.allowAnyNodes()
-	}
-	for _, object := range s.composites {
-		if object.GetKind() == valdv1.Kind {
-			changes = append(changes, s.changeTo(object))
-		}
-	}
-	return changes, nil
-}
-
-func (s *scene) changeTo(object manifest.Object) ValdChange {
-	object.Unstructured = asNew(object.Unstructured)
+// ChangeTo returns the change to a ValdOperatorRelease of the files.
+func (s *Cluster) ChangeTo(object manifest.Object) ValdChange {
+	object.Unstructured = AsNew(object.Unstructured)
 	s.defaults.Default(object.Object)
-	return ValdChange{Object: object, scene: s}
+	return ValdChange{Object: object, cluster: s}
 }
 
 // NoPrevious is the remark about an object that the earlier files lack.
 const NoPrevious = "--previous has no object with this name and namespace, so it counts as new. If it exists, add its file to --previous, even an unchanged one"
 
-// HasPrevious says whether the earlier files have the object.
-func (c ValdChange) HasPrevious() bool {
-	_, found := c.scene.previous[store.KeyOf(c.Unstructured)]
-	return found
+// Previous returns the object in the earlier files. It is nil if they lack it.
+func (c ValdChange) Previous() *unstructured.Unstructured {
+	return c.cluster.Previous[store.KeyOf(c.Unstructured)].Unstructured
 }
 
 // ConfigMaps returns those of the files in the namespace of the object.
 func (c ValdChange) ConfigMaps() []*unstructured.Unstructured {
-	return c.scene.others.Find(reconcile.Requirement{APIVersion: "v1", Kind: cluster.ConfigMap().Kind, Namespace: c.GetNamespace()})
+	return c.cluster.Others.Find(reconcile.Requirement{APIVersion: "v1", Kind: cluster.ConfigMap().Kind, Namespace: c.GetNamespace()})
 }
 
 // InputOf returns the Input of a Composition of the files, and whether the files have that Composition.
 func (c ValdChange) InputOf(name string) (map[string]any, bool) {
-	for _, candidate := range slices.Backward(c.scene.compositions[c.GroupVersionKind()]) {
+	for _, candidate := range slices.Backward(c.cluster.compositions[c.GroupVersionKind()]) {
 		if candidate.name == name {
 			return candidate.input, true
 		}
@@ -169,16 +145,16 @@ type Effect struct {
 
 // Simulate runs the earlier files and then the new ones.
 func (c ValdChange) Simulate(withPermissions bool) (Effect, error) {
-	earlier, err := c.scene.earlier()
+	earlier, err := c.cluster.earlier()
 	if err != nil {
 		return Effect{}, err
 	}
 	key, first := store.KeyOf(c.Unstructured), c.Object
-	if c.HasPrevious() {
-		first = c.scene.previous[key]
+	if c.Previous() != nil {
+		first = c.cluster.Previous[key]
 	}
-	first = earlier.changeTo(first).Object
-	c = c.scene.changeTo(c.Object) // The ids must not reach the caller's object.
+	first = earlier.ChangeTo(first).Object
+	c = c.cluster.ChangeTo(c.Object) // The ids must not reach the caller's object.
 	assumeClusterIDs(first.Unstructured, c.Unstructured)
 	// Only a simulation with steps has the managed fields that remove a value from a ValdRelease.
 	run, err := earlier.prepare([]manifest.Object{first}, Details{Steps: true})
@@ -189,7 +165,7 @@ func (c ValdChange) Simulate(withPermissions bool) (Effect, error) {
 		return Effect{}, fmt.Errorf("cannot simulate %s: %w", first, err)
 	}
 	isRelease := func(object *unstructured.Unstructured) bool { return valuesOf(object) != nil }
-	if c.HasPrevious() && !slices.ContainsFunc(run.Objects(), isRelease) {
+	if c.Previous() != nil && !slices.ContainsFunc(run.Objects(), isRelease) {
 		return Effect{}, fmt.Errorf("cannot compare with %s: it gives no ValdRelease. To see why, render that file", first)
 	}
 	if err := errors.Join(c.applyIn(run, withPermissions), runWithProviderConfigs(run)); err != nil {
@@ -229,7 +205,7 @@ func runWithProviderConfigs(run *preview.Simulation) error {
 // applyIn writes the new manifest, its settings and its ConfigMaps to a simulated cluster, all before the next reconciliation.
 func (c ValdChange) applyIn(run *preview.Simulation, withPermissions bool) error {
 	var input *structpb.Struct
-	if chosen, _ := c.scene.compositionOf(c.Object); chosen.input != nil {
+	if chosen, _ := c.cluster.CompositionOf(c.Object); chosen.input != nil {
 		var err error
 		if input, err = structpb.NewStruct(chosen.input); err != nil {
 			return fmt.Errorf("cannot encode the Input of %s: %w", chosen, err)
@@ -260,57 +236,4 @@ func assumeClusterIDs(manifests ...*unstructured.Unstructured) {
 			one["id"] = one["name"]
 		}
 	}
-}
-
-// leftClusters warns of each cluster that was active and is no longer. The function holds no such change.
-func (c ValdChange) leftClusters() (problems []manifest.Problem) {
-	now := activeClusters(c.Unstructured)
-	for _, name := range activeClusters(c.scene.previous[store.KeyOf(c.Unstructured)].Unstructured) {
-		if !slices.Contains(now, name) {
-			message := fmt.Sprintf("cluster %s is no longer active, so the function will delete its ValdRelease. It does not copy the vectors", name)
-			problems = append(problems, manifest.Problem{Message: message, Warning: true})
-		}
-	}
-	return problems
-}
-
-func activeClusters(object *unstructured.Unstructured) (names []string) {
-	for entry := range store.Items(object, "spec", "infrastructure") {
-		for one := range store.Items(&unstructured.Unstructured{Object: entry}, "clusters") {
-			if name, named := one["name"].(string); named && entry["active"] == true {
-				names = append(names, name)
-			}
-		}
-	}
-	return names
-}
-
-// heldChange reports what the function holds after the earlier manifest.
-func (s *scene) heldChange(object manifest.Object) []v1.Finding {
-	if s.previous == nil || object.GetKind() != valdv1.Kind {
-		return nil
-	}
-	change := s.changeTo(object)
-	if !change.HasPrevious() {
-		return findingsOf(object, []manifest.Problem{{Message: NoPrevious, Warning: true}})
-	}
-	effect, err := change.Simulate(true)
-	if err != nil { // The new manifest can be the correction of the earlier one.
-		return findingsOf(object, []manifest.Problem{{Message: err.Error(), Warning: true}})
-	}
-	held := conditionIn(effect.Conditions, finding.UpgradeBlocked)
-	if held.Status != metav1.ConditionTrue {
-		problems := change.leftClusters()
-		for _, warning := range effect.Warnings {
-			problems = append(problems, manifest.Problem{Message: warning, Warning: true})
-		}
-		return findingsOf(object, problems)
-	}
-	found, earlier := findingIn(object, v1.LevelError, held), s.previous[store.KeyOf(object.Unstructured)].GetAnnotations()
-	// kubectl chroma allow change works only after the change is applied.
-	found.Message = held.Finding.Text() + " Only the cluster knows the annotation that allows the change. See: kubectl chroma upgrade plan --help"
-	if ids := object.GetAnnotations()[valdv1.AnnotationAllowChange]; ids != "" && ids != earlier[valdv1.AnnotationAllowChange] {
-		found.Level, found.Message = v1.LevelWarning, "The file has a new permission, which only a cluster can verify. "+found.Message
-	}
-	return []v1.Finding{found}
 }

@@ -1,9 +1,8 @@
-// Package render says what the function makes of files, without a cluster: its objects and its objections.
+// Package render says what the function makes of files, without a real cluster. Package lint judges the result.
 package render
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"time"
@@ -35,17 +34,15 @@ type Details struct {
 	CasesAt time.Time
 }
 
-// Run simulates the files until nothing changes any more.
-func Run(ctx context.Context, files Files, with Details, warnings io.Writer) (Result, error) {
-	if len(files.observed) > 0 {
+// Run simulates the cluster until nothing changes any more. Call lint.Validate first.
+func (s *Cluster) Run(ctx context.Context, with Details, warnings io.Writer) (Result, error) {
+	if len(s.observed) > 0 {
 		_, _ = fmt.Fprintln(warnings, "warning: --observed is deprecated. Use --required with the output of kubectl get -o yaml --show-managed-fields.")
 	}
-	s, err := files.scene()
-	if err != nil {
-		return Result{}, err
-	}
-	if err := s.validate(warnings); err != nil { //nolint:contextcheck // Validator.Validate is a released name without a context. Its rules have a cost limit.
-		return Result{}, err
+	for _, object := range s.observed {
+		if object.GetAnnotations()[AnnotationRole] == "" {
+			return Result{}, exit.Errorf(exit.Refused, "%s: a composed object needs the annotation %s. Give other objects with --required", object, AnnotationRole)
+		}
 	}
 	outcomes, err := s.render(ctx, with)
 	if err != nil {
@@ -56,35 +53,6 @@ func Run(ctx context.Context, files Files, with Details, warnings io.Writer) (Re
 		result.Traces, result.Cases = append(result.Traces, one.steps), append(result.Cases, one.cases...)
 	}
 	return result, nil
-}
-
-// validate the files as the API server would, and print the warnings.
-func (s *scene) validate(warnings io.Writer) error {
-	findings := s.findings
-	for _, object := range s.objects {
-		problems, err := s.problems(object)
-		if err != nil {
-			return err
-		}
-		findings = append(findings, problems...)
-	}
-	var refused []error
-	for _, finding := range findings {
-		if finding.Level == v1.LevelError {
-			refused = append(refused, errors.New(Text(finding)))
-		} else {
-			_, _ = fmt.Fprintln(warnings, "warning: "+Text(finding))
-		}
-	}
-	if s.incomplete != nil {
-		return s.incomplete
-	}
-	for _, object := range s.observed {
-		if object.GetAnnotations()[annotationRole] == "" {
-			refused = append(refused, fmt.Errorf("%s: a composed object needs the annotation %s. Give other objects with --required", object, annotationRole))
-		}
-	}
-	return exit.With(exit.Refused, errors.Join(refused...))
 }
 
 // PrintYAML prints what kubectl's printer would. That printer converts each object to JSON and back, which takes twice as long.

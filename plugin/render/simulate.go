@@ -34,8 +34,8 @@ const settlingTime = 15 * time.Minute
 var errInterrupted = errors.New("interrupted")
 
 // render each composite in a cluster of its own, so that the time grows linearly. Composites that affect each other share a cluster.
-func (s *scene) render(ctx context.Context, details Details) ([]*outcome, error) {
-	outcomes, err := s.simulateEach(ctx, s.groupsOf(s.composites, func(o manifest.Object) bool { return s.shared(namespaceOf(o.Unstructured)) }), details)
+func (s *Cluster) render(ctx context.Context, details Details) ([]*outcome, error) {
+	outcomes, err := s.simulateEach(ctx, s.groupsOf(s.Composites, func(o manifest.Object) bool { return s.shared(NamespaceOf(o.Unstructured)) }), details)
 	if err != nil {
 		return nil, err
 	}
@@ -73,14 +73,14 @@ func (o *outcome) names() []store.Key {
 
 // groupsOf composites in their order. Each is alone, unless it joins the others of its namespace. A simulated cluster has one
 // Composition for each kind, so a composite with another one than the usual joins only its like.
-func (s *scene) groupsOf(composites []manifest.Object, joins func(manifest.Object) bool) [][]manifest.Object {
+func (s *Cluster) groupsOf(composites []manifest.Object, joins func(manifest.Object) bool) [][]manifest.Object {
 	var groups [][]manifest.Object
 	type place struct{ namespace, composition string }
 	groupAt := map[place]int{}
 	for _, o := range composites {
 		if joins(o) {
-			here := place{namespace: namespaceOf(o.Unstructured)}
-			if chosen, _ := s.compositionOf(o); chosen.name != last(s.compositions[s.composedKind(o)]).name {
+			here := place{namespace: NamespaceOf(o.Unstructured)}
+			if chosen, _ := s.CompositionOf(o); chosen.name != last(s.compositions[s.composedKind(o)]).name {
 				here.composition = chosen.name
 			}
 			if at, found := groupAt[here]; found {
@@ -94,8 +94,8 @@ func (s *scene) groupsOf(composites []manifest.Object, joins func(manifest.Objec
 	return groups
 }
 
-// simulateEach group. The simulations only read the scene, so they run at the same time.
-func (s *scene) simulateEach(ctx context.Context, groups [][]manifest.Object, details Details) ([]*outcome, error) {
+// simulateEach group. The simulations only read the Cluster, so they run at the same time.
+func (s *Cluster) simulateEach(ctx context.Context, groups [][]manifest.Object, details Details) ([]*outcome, error) {
 	outcomes, errs := make([]*outcome, len(groups)), make([]error, len(groups))
 	var running errgroup.Group
 	running.SetLimit(min(runtime.GOMAXPROCS(0), maxSimulations))
@@ -114,7 +114,7 @@ func (s *scene) simulateEach(ctx context.Context, groups [][]manifest.Object, de
 	return outcomes, cmp.Or(errs...)
 }
 
-func (s *scene) simulate(group []manifest.Object, details Details) (*outcome, error) {
+func (s *Cluster) simulate(group []manifest.Object, details Details) (*outcome, error) {
 	run, err := s.prepare(group, details)
 	if err != nil {
 		return nil, err
@@ -131,7 +131,7 @@ func (s *scene) simulate(group []manifest.Object, details Details) (*outcome, er
 }
 
 // casesOf a simulation, which has one Composition for each kind.
-func (s *scene) casesOf(run *preview.Simulation, group []manifest.Object) (cases []crossplane.Case) {
+func (s *Cluster) casesOf(run *preview.Simulation, group []manifest.Object) (cases []crossplane.Case) {
 	inputs := s.inputsOf(group)
 	for _, call := range run.NextCalls() {
 		settings := map[string]any{}
@@ -143,38 +143,38 @@ func (s *scene) casesOf(run *preview.Simulation, group []manifest.Object) (cases
 }
 
 // inputsOf the Compositions of some composites, by the kind that they compose.
-func (s *scene) inputsOf(composites []manifest.Object) map[schema.GroupVersionKind]map[string]any {
+func (s *Cluster) inputsOf(composites []manifest.Object) map[schema.GroupVersionKind]map[string]any {
 	inputs := map[schema.GroupVersionKind]map[string]any{}
 	for _, object := range composites {
-		chosen, _ := s.compositionOf(object)
+		chosen, _ := s.CompositionOf(object)
 		inputs[s.composedKind(object)] = chosen.input
 	}
 	return inputs
 }
 
 // shared says whether the composites of a namespace depend on each other: they use one quota, or the files have what they composed.
-func (s *scene) shared(namespace string) bool {
-	return s.running[namespace] || len(s.others.Find(reconcile.Requirement{APIVersion: "v1", Kind: "ResourceQuota", Namespace: namespace})) > 0
+func (s *Cluster) shared(namespace string) bool {
+	return s.running[namespace] || len(s.Others.Find(reconcile.Requirement{APIVersion: "v1", Kind: "ResourceQuota", Namespace: namespace})) > 0
 }
 
 // pvcOf a composite, if the files have it.
-func (s *scene) pvcOf(object manifest.Object) []*unstructured.Unstructured {
+func (s *Cluster) pvcOf(object manifest.Object) []*unstructured.Unstructured {
 	name := store.Text(object.Unstructured, "spec", "claimRef", "name")
 	if name == "" {
 		name = object.GetName()
 	}
-	return s.others.Find(reconcile.Requirement{APIVersion: "v1", Kind: "PersistentVolumeClaim", Namespace: namespaceOf(object.Unstructured), Name: chroma.PVCName(name)})
+	return s.Others.Find(reconcile.Requirement{APIVersion: "v1", Kind: "PersistentVolumeClaim", Namespace: NamespaceOf(object.Unstructured), Name: chroma.PVCName(name)})
 }
 
 // hasState says whether the files have the objects that the status of a composite refers to. Without them, the function would
 // report a Chroma from kubectl get as one that has lost its PVC.
-func (s *scene) hasState(object manifest.Object) bool {
+func (s *Cluster) hasState(object manifest.Object) bool {
 	hasPVC := store.Text(object.Unstructured, "status", "pvc") != ""
-	return len(s.observed) > 0 || len(s.pvcOf(object)) > 0 || !hasPVC && s.running[namespaceOf(object.Unstructured)]
+	return len(s.observed) > 0 || len(s.pvcOf(object)) > 0 || !hasPVC && s.running[NamespaceOf(object.Unstructured)]
 }
 
-// asNew is an object without the fields that only a cluster sets. The API server ignores them when it creates the object.
-func asNew(object *unstructured.Unstructured) *unstructured.Unstructured {
+// AsNew is an object without the fields that only a cluster sets. The API server ignores them when it creates the object.
+func AsNew(object *unstructured.Unstructured) *unstructured.Unstructured {
 	out := object.DeepCopy()
 	for _, path := range []string{
 		"status", "metadata.uid", "metadata.resourceVersion", "metadata.generation", "metadata.creationTimestamp", "metadata.deletionTimestamp",
@@ -186,12 +186,12 @@ func asNew(object *unstructured.Unstructured) *unstructured.Unstructured {
 }
 
 // prepare a cluster with composites of one namespace.
-func (s *scene) prepare(composites []manifest.Object, details Details) (*preview.Simulation, error) {
-	namespace := namespaceOf(composites[0].Unstructured)
+func (s *Cluster) prepare(composites []manifest.Object, details Details) (*preview.Simulation, error) {
+	namespace := NamespaceOf(composites[0].Unstructured)
 	// The function reads the managed fields of objects from a real cluster, and a quick simulation does not keep them.
 	quick := details == Details{} && len(s.observed) == 0 && !s.running[namespace]
 	setting := preview.Setting{
-		Claims: s.claims, Inputs: s.inputsOf(composites), Environment: s.environment(), Others: s.others, Quick: quick,
+		Claims: s.claims, Inputs: s.inputsOf(composites), Environment: s.environment(), Others: s.Others, Quick: quick,
 	}
 	if !details.CasesAt.IsZero() {
 		setting.Start = details.CasesAt.Add(-settlingTime)
@@ -202,7 +202,7 @@ func (s *scene) prepare(composites []manifest.Object, details Details) (*preview
 	}
 	existing := []*unstructured.Unstructured{preview.Release()}
 	for _, object := range composites {
-		with, err := s.settings(object)
+		with, err := s.Settings(object)
 		if err != nil {
 			return nil, err
 		}
@@ -225,20 +225,20 @@ func (s *scene) prepare(composites []manifest.Object, details Details) (*preview
 }
 
 // surroundings are the objects of the files that matter in a namespace although the function may not ask for them.
-func (s *scene) surroundings(namespace string) []*unstructured.Unstructured {
+func (s *Cluster) surroundings(namespace string) []*unstructured.Unstructured {
 	var out []*unstructured.Unstructured
 	for _, kind := range []reconcile.Requirement{
 		{APIVersion: "v1", Kind: "Node"}, {APIVersion: "storage.k8s.io/v1", Kind: "StorageClass"}, {APIVersion: "scheduling.k8s.io/v1", Kind: "PriorityClass"},
 		{APIVersion: "v1", Kind: "LimitRange", Namespace: namespace}, {APIVersion: "v1", Kind: "ResourceQuota", Namespace: namespace},
 	} {
-		out = append(out, s.others.Find(kind)...)
+		out = append(out, s.Others.Find(kind)...)
 	}
-	for _, object := range s.byNamespace[""] {
+	for _, object := range s.ByNamespace[""] {
 		if object.GetKind() == "ClusterProviderConfig" {
 			out = append(out, object.Unstructured)
 		}
 	}
-	for _, object := range s.byNamespace[namespace] {
+	for _, object := range s.ByNamespace[namespace] {
 		if object.GetKind() == "ProviderConfig" || s.running[namespace] {
 			out = append(out, object.Unstructured)
 		}
@@ -247,31 +247,31 @@ func (s *scene) surroundings(namespace string) []*unstructured.Unstructured {
 }
 
 // place a composite with its defaults.
-func (s *scene) place(run *preview.Simulation, object manifest.Object) error {
+func (s *Cluster) place(run *preview.Simulation, object manifest.Object) error {
 	composite := object.DeepCopy()
 	if !s.hasState(object) {
-		composite = asNew(composite)
+		composite = AsNew(composite)
 	}
 	composite.SetOwnerReferences(nil) // The garbage collector would miss the owners.
 	s.defaults.Default(composite.Object)
 	switch {
 	case len(s.observed) == 0:
 		return run.Place(composite)
-	case len(s.composites) > 1:
-		return exit.Errorf(exit.Usage, "--observed is for one composite, and the files have %d", len(s.composites))
+	case len(s.Composites) > 1:
+		return exit.Errorf(exit.Usage, "--observed is for one composite, and the files have %d", len(s.Composites))
 	case s.isClaim(object):
 		return exit.Errorf(exit.Usage, "a claim composes nothing. For --observed, give its %s to -f", chroma.KindXChroma)
 	}
 	var composed []*unstructured.Unstructured
 	for _, o := range s.observed {
-		o.Complete(namespaceOf(composite))
+		o.Complete(NamespaceOf(composite))
 		composed = append(composed, o.Unstructured)
 	}
 	return run.PlaceComposed(composite, composed...)
 }
 
-// namespaceOf the objects that a composite composes.
-func namespaceOf(composite *unstructured.Unstructured) string {
+// NamespaceOf the objects that a composite composes.
+func NamespaceOf(composite *unstructured.Unstructured) string {
 	if composite.GetNamespace() != "" {
 		return composite.GetNamespace()
 	}

@@ -24,9 +24,9 @@ func chromaWith(spec string) string {
 	return "apiVersion: chroma.chromadotnet.org/v1alpha1\nkind: Chroma\nmetadata: {name: demo}\nspec: {" + spec + "}\n"
 }
 
-func sceneOf(t *testing.T, file string) *scene {
+func clusterOf(t *testing.T, file string) *Cluster {
 	t.Helper()
-	s, err := (&Files{Stdin: strings.NewReader(file), composites: []string{"-"}}).scene()
+	s, err := (&Files{Stdin: strings.NewReader(file), composites: []string{"-"}}).Read()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -51,24 +51,20 @@ func TestLintObjectsAsSimulationDoes(t *testing.T) {
 		chromaWith(fmt.Sprintf(distributedSpec, "abcdef0", "")):                                                                                "VersionNotKnown",
 		chromaWith(fmt.Sprintf(distributedSpec, "93652ec", ", imageRegistry: example.org/a")):                                                  "ImageNotAllowed",
 	} {
-		s := sceneOf(t, file)
-		object := s.composites[0]
-		run, err := s.prepare(s.composites, Details{Steps: true})
+		s := clusterOf(t, file)
+		object := s.Composites[0]
+		run, err := s.prepare(s.Composites, Details{Steps: true})
 		if err != nil {
 			t.Fatal(err)
 		}
 		if err := run.Run(); err != nil {
 			t.Fatal(err)
 		}
-		predicted, err := s.predict(t.Context(), predictor, object)
-		if err != nil {
-			t.Fatal(err)
-		}
-		got := objections(object, predicted.conditions)
-		if diff := cmp.Diff(objections(object, run.Conditions(run.Store().Peek(store.KeyOf(object.Unstructured)))), got); diff != "" {
+		got := Objection(s.Predict(t.Context(), predictor, object).Conditions)
+		if diff := cmp.Diff(Objection(run.Conditions(run.Store().Peek(store.KeyOf(object.Unstructured)))), got); diff != "" {
 			t.Errorf("%s-simulated, +predicted:\n%s", file, diff)
 		}
-		if (len(got) == 0) != (want == "") || len(got) > 0 && got[0].Reason != want {
+		if (len(got) == 0) != (want == "") || len(got) > 0 && string(got[0].Reason) != want {
 			t.Errorf("%swant %q, got %v", file, want, got)
 		}
 	}
@@ -93,7 +89,7 @@ func TestQuickSimulationGivesSameObjects(t *testing.T) {
 	} {
 		var printed [2]string
 		for i, withSteps := range []bool{true, false} {
-			outcomes, err := sceneOf(t, file).render(t.Context(), Details{Steps: withSteps})
+			outcomes, err := clusterOf(t, file).render(t.Context(), Details{Steps: withSteps})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -9,7 +9,6 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/finding"
-	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -32,15 +31,6 @@ status: {phase: Bound, capacity: {storage: 1Gi}}
 `, uid, version)
 }
 
-func lintOf(t *testing.T, file string) []v1.Finding {
-	t.Helper()
-	findings, err := Lint(t.Context(), Files{Stdin: strings.NewReader(file), composites: []string{"-"}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return findings
-}
-
 // TestSuppliedPVCHasRecordedData: a preview cannot read the volume, so it takes it neither for empty nor for one of a known version.
 func TestSuppliedPVCHasRecordedData(t *testing.T) {
 	type result struct{ Lint, Ready, DataIntact, Recorded string }
@@ -54,7 +44,7 @@ func TestSuppliedPVCHasRecordedData(t *testing.T) {
 		"Upgrade":    {uid: pvcUID, recorded: "1.4.1", wanted: "1.5.9", want: result{Ready: "True", DataIntact: "Intact", Recorded: "1.5.9"}},
 		"AllowedDowngrade": {
 			uid: pvcUID, recorded: "1.5.9", wanted: "1.5.0", annotations: chroma.AnnotationAllowDowngrade + ": 'true'",
-			want: result{Lint: "warning ", Ready: "True", DataIntact: "Intact", Recorded: "1.5.9"},
+			want: result{Ready: "True", DataIntact: "Intact", Recorded: "1.5.9"},
 		},
 		"NoUID": {wanted: "1.5.9", want: unknown},
 	} {
@@ -62,27 +52,27 @@ func TestSuppliedPVCHasRecordedData(t *testing.T) {
 			if name != "Upgrade" {
 				skip.Slow(t)
 			}
-			file := annotated(chromaWith("image: 'docker.io/chromadb/chroma:"+tc.wanted+"'"), tc.annotations) + boundPVC(tc.uid, tc.recorded)
+			s := clusterOf(t, strings.Replace(chromaWith("image: 'docker.io/chromadb/chroma:"+tc.wanted+"'"), "{name: demo}",
+				"{name: demo, annotations: {"+tc.annotations+"}}", 1)+boundPVC(tc.uid, tc.recorded))
 			var got result
-			for _, found := range lintOf(t, file) {
-				got.Lint += found.Level + " " + found.Reason
+			for _, found := range Objection(s.Predict(t.Context(), nil, s.Composites[0]).Conditions) {
+				got.Lint += map[bool]string{false: "error ", true: "warning "}[found.Warning] + string(found.Reason)
 			}
-			s := sceneOf(t, file)
-			run, err := s.prepare(s.composites, Details{Steps: true})
+			run, err := s.prepare(s.Composites, Details{Steps: true})
 			if err != nil {
 				t.Fatal(err)
 			}
 			if err := run.Run(); err != nil {
 				t.Fatal(err)
 			}
-			live := run.Store().Peek(store.KeyOf(s.composites[0].Unstructured))
+			live := run.Store().Peek(store.KeyOf(s.Composites[0].Unstructured))
 			got.Ready, _, _ = simulator.Condition(live, string(finding.ServerReady))
 			_, got.DataIntact, _ = simulator.Condition(live, string(finding.DataIntact))
 			got.Recorded = store.Text(live, "status", "dataVersion")
 			if diff := cmp.Diff(tc.want, got); diff != "" {
 				t.Errorf("-want, +got:\n%s", diff)
 			}
-			pvc := run.Store().Peek(store.KeyOf(s.pvcOf(s.composites[0])[0]))
+			pvc := run.Store().Peek(store.KeyOf(s.pvcOf(s.Composites[0])[0]))
 			if onPVC := pvc.GetAnnotations()[chroma.AnnotationDataVersion]; tc.want.Recorded != "" && onPVC != tc.want.Recorded {
 				t.Errorf("the PVC records %q, want %q", onPVC, tc.want.Recorded)
 			}
@@ -95,12 +85,12 @@ func TestFunctionOwnsSuppliedStatus(t *testing.T) {
 	const status = "status: {pvc: demo-1, pvcUID: " + pvcUID + ", dataRecord: " + pvcUID + "/4, dataSchema: 1, dataProduct: chroma, " +
 		"dataVersion: 1.5.9, dataVersions: {chroma: 1.5.9}, dataAhead: [chroma]}\n"
 	for _, withSteps := range []bool{true, false} {
-		s := sceneOf(t, strings.Replace(chromaWith("image: 'docker.io/chromadb/chroma:1.5.9'"), "{name: demo}", "{name: demo, uid: a}", 1)+status+boundPVC(pvcUID, "1.4.1"))
-		run, err := s.prepare(s.composites, Details{Steps: withSteps})
+		s := clusterOf(t, strings.Replace(chromaWith("image: 'docker.io/chromadb/chroma:1.5.9'"), "{name: demo}", "{name: demo, uid: a}", 1)+status+boundPVC(pvcUID, "1.4.1"))
+		run, err := s.prepare(s.Composites, Details{Steps: withSteps})
 		if err != nil {
 			t.Fatal(err)
 		}
-		key := store.KeyOf(s.composites[0].Unstructured)
+		key := store.KeyOf(s.Composites[0].Unstructured)
 		if !run.Until(200, func() bool {
 			live := run.Store().Peek(key)
 			return store.Text(live, "status", "phase") == "Ready" && store.At[any](live, "status", "dataAhead") == nil

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -15,7 +14,6 @@ import (
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/finding"
-	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/job/backups"
 	"github.com/function-chroma/function-chroma/plugin/live"
@@ -133,7 +131,7 @@ func NotLatest(v *live.View, cause error) error {
 
 // CheckLatest returns an error if the agent has found that latest does not choose a new backup, which can be nil.
 func CheckLatest(saved *chroma.BackupStatus) error {
-	if saved == nil || !strings.Contains(saved.Message, report.MessageLatestAsks) {
+	if saved == nil || !saved.NotLatest && !finding.SaysNotLatest.In(saved.Message) {
 		return nil
 	}
 	return exit.Errorf(exit.Unhealthy, "the data is back, and is in the backup %.8s. %s",

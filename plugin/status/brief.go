@@ -33,7 +33,7 @@ func (p printer) brief(s v1.Status) {
 	lines.briefRestore(s)
 	switch {
 	case lines.out.Len() == 0:
-	case len(s.NextSteps) > 0 && p.ordinaryStep(s) == "": // Without a title, the lines would seem to belong to the step.
+	case len(s.NextSteps) > 0 && p.step == "": // Without a title, the lines would seem to belong to the step.
 		p.section("Details")
 	default:
 		p.out.WriteString("\n")

@@ -23,7 +23,7 @@ func TestHeadlineHidesNoWarning(t *testing.T) {
 		},
 	} {
 		s.Healthy = true
-		if got := newPrinter(0, terminal.Palette{}, time.Now(), Headline).print(s); !strings.Contains(got, want) {
+		if got := newPrinter(0, terminal.Palette{}, time.Now(), Headline).print(Model{Status: s}); !strings.Contains(got, want) {
 			t.Errorf("want %q, got:\n%s", want, got)
 		}
 	}
@@ -32,13 +32,13 @@ func TestHeadlineHidesNoWarning(t *testing.T) {
 func TestLostDataComesBeforeRestart(t *testing.T) {
 	stopping, missing := conditionWith(finding.PodTerminating), conditionWith(finding.DataMissing)
 	stopping.Since = "2026-01-01T00:10:00Z"
-	got := newPrinter(0, terminal.Palette{}, time.Now(), Brief).print(v1.Status{
+	got := newPrinter(0, terminal.Palette{}, time.Now(), Brief).print(Model{Status: v1.Status{
 		Attention: stopping.Reason, Headline: stopping.Message, Conditions: []v1.Condition{stopping, missing},
 		Events: []v1.Event{
 			{Warning: true, Routine: true, Last: "2026-01-01T00:05:00Z", Message: "a probe of an earlier start"},
 			{Warning: true, Routine: true, Last: "2026-01-01T00:10:01Z", Message: "a probe of this stop"},
 		},
-	})
+	}})
 	if headline := strings.Split(got, "\n")[1]; !strings.HasPrefix(headline, "  The volume has lost the data") {
 		t.Errorf("want the lost data first, got:\n%s", got)
 	}
@@ -50,7 +50,7 @@ func TestLostDataComesBeforeRestart(t *testing.T) {
 func TestRestoreDoesNotWaitAgainAtItsEnd(t *testing.T) {
 	start := startLines{}
 	s := v1.Status{Attention: string(finding.RestoreWaiting), Headline: "The restore waits.", Pod: &v1.Pod{Name: "demo-1"}}
-	if got := start.line(s, true, time.Now()); got != stepStarting {
+	if got := start.line(Model{Status: s}, true, time.Now()); got != stepStarting {
 		t.Errorf("want %q, got %q", stepStarting, got)
 	}
 }
@@ -58,7 +58,7 @@ func TestRestoreDoesNotWaitAgainAtItsEnd(t *testing.T) {
 func TestSpaceSaysWhenDiskIsShared(t *testing.T) {
 	for size, want := range map[int64]bool{10 << 30: false, 11 << 30: false, 90 << 30: true} {
 		s := v1.Status{Volume: &v1.Volume{Size: size}, PVC: &v1.PVC{Capacity: "10Gi"}}
-		if got := newPrinter(0, terminal.Palette{}, time.Now(), Brief).print(s); strings.Contains(got, "shares") != want {
+		if got := newPrinter(0, terminal.Palette{}, time.Now(), Brief).print(Model{Status: s}); strings.Contains(got, "shares") != want {
 			t.Errorf("a file system of %d bytes: want a shared disk: %t, got:\n%s", size, want, got)
 		}
 	}

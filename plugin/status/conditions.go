@@ -32,8 +32,7 @@ func fine(condition v1.Condition) bool {
 
 // hasWarning says whether a continuous backup is current, but reports something that will delay it.
 func hasWarning(condition v1.Condition) bool {
-	return condition.Reason == string(finding.ContinuousCurrent) &&
-		condition.Message != finding.Lookup(finding.ContinuousCurrent).Message
+	return condition.Reason == string(finding.ContinuousCurrent) && partsOf(condition).Detail != ""
 }
 
 func levelOf(condition v1.Condition) finding.Level {
@@ -50,8 +49,8 @@ func isProblem(condition v1.Condition) bool {
 
 // worstProblem among the conditions. It is the zero value if there is none.
 func worstProblem(s v1.Status) v1.Condition {
-	for _, kind := range worstFirst(s.Conditions) {
-		if condition := latest(s, kind); isProblem(condition) {
+	for _, known := range finding.Conditions() {
+		if condition := latest(s, string(known.Type)); isProblem(condition) {
 			return condition
 		}
 	}
@@ -72,13 +71,13 @@ func (p printer) isWorthReading(s v1.Status, condition v1.Condition) bool {
 		return live.Find(s.Conditions, string(finding.ServerReady)).Type == ""
 	case condition.Type == "Responsive": // It is False after many changes, and matters only if a wait lasts.
 		isWait := finding.Lookup(finding.Reason(s.Attention)).Level == finding.Waiting
-		return !s.Healthy && isWait && p.ordinaryStep(s) == ""
+		return !s.Healthy && isWait && p.step == ""
 	case condition.Reason == string(finding.BackupPending): // The line about the last backup says it.
 		return false
 	case levelOf(condition) != finding.Waiting, condition.Type == string(finding.Repaired):
 		return true
 	case condition.Reason == s.Attention:
-		return p.ordinaryStep(s) == ""
+		return p.step == ""
 	}
 	return !p.isRecent(condition)
 }
@@ -109,9 +108,9 @@ func (p printer) list(title string, s v1.Status, conditions []v1.Condition) {
 		}
 		fmt.Fprintf(p.out, "  %s%s\n", paint(fmt.Sprintf("%s=%s %s", condition.Type, condition.Status, condition.Reason)), since)
 		if !p.isVerbose() { // The next steps have the commands of the problems.
-			condition.Message, _ = cutCommand(condition)
+			condition.Message = withoutCommand(condition)
 		}
-		isInHeadline := condition.Reason == s.Attention || strings.Contains(problemFirst(s), condition.Message)
+		isInHeadline := condition.Reason == s.Attention || strings.Contains(p.headline, condition.Message) // It can quote another condition.
 		if condition.Message != "" && (p.isVerbose() || !isInHeadline) {
 			p.text("    ", condition.Message)
 		}

@@ -43,13 +43,6 @@ func FindingOf(v *live.View, condition v1.Condition) finding.Finding {
 	return found.With(facts)
 }
 
-// FixesOf a finding. If the spec only waits for its first token, an edit is no fix.
-func FixesOf(found finding.Finding) []finding.Fix {
-	return slices.DeleteFunc(found.Fixes(), func(fix finding.Fix) bool {
-		return found.Facts["tokens-secret"] != "" && slices.Index(fix.Command, "edit") == 1
-	})
-}
-
 // factsOf an object that fixes need.
 func factsOf(v *live.View) finding.Facts {
 	facts := finding.Facts{
@@ -63,7 +56,8 @@ func factsOf(v *live.View) finding.Facts {
 		facts["function"] = v.Machinery.Step.Function.Name
 	}
 	if spec := live.BackupsOf(v.Object).Spec; spec != nil {
-		facts["cronjob"], facts["with-repository"] = chroma.BackupName(v.Name()), v.Name()
+		facts.Set(finding.HasRepository, true)
+		facts["cronjob"] = chroma.BackupName(v.Name())
 		facts["repository-secret"], facts["backup-account"] = spec.RepositorySecret.Name, string(spec.ServiceAccountName)
 	}
 	if last := live.BackupsOf(v.Object).Complete; last != nil && last.Loss != nil {
@@ -85,17 +79,13 @@ func factsOf(v *live.View) finding.Facts {
 		facts["gateway"], facts["service"] = chroma.GatewayName(v.Name()), chroma.ServiceName(v.Name())
 		facts["incident"] = v.Chroma.Status.DataVersionUnknownIncident
 		facts["running"] = v.Chroma.Status.Image
-		if last := v.Chroma.Status.IncompleteBackup; last == nil || last.Method != chroma.BackupThroughAPI {
-			facts["server"] = v.Name() // A restart completes the log, which only a backup of files needs.
-		}
-		if v.Chroma.Spec.Backup != nil && (v.PVCError != nil || live.Text(v.PVC, "spec", "volumeName") != "") {
-			facts["replaceable-pvc"] = facts["pvc"]
-		}
-		if v.PVC != nil {
-			facts["found-pvc"] = facts["pvc"]
-		} else if v.PVCError == nil {
-			facts["missing-pvc"] = facts["pvc"]
-		}
+		// Only a backup of files needs the log.
+		last := v.Chroma.Status.IncompleteBackup
+		facts.Set(finding.RestartCompletesLog, last == nil || last.Method != chroma.BackupThroughAPI)
+		mayBeBound := v.PVCError != nil || live.Text(v.PVC, "spec", "volumeName") != ""
+		facts.Set(finding.ReplaceablePVC, v.Chroma.Spec.Backup != nil && mayBeBound)
+		facts.Set(finding.FoundPVC, v.PVC != nil)
+		facts.Set(finding.MissingPVC, v.PVC == nil && v.PVCError == nil)
 	}
 	return facts
 }
@@ -111,7 +101,7 @@ func Paused(v *live.View) finding.Finding {
 // Stalled says why Crossplane does not reconcile an object. Empty: it does.
 func Stalled(v *live.View) string {
 	if pausedOne(v) == nil && machineryTrouble(v.Machinery) == "" &&
-		live.ConditionOf(v.Reported(), synced).Status != statusFalse {
+		live.ConditionOf(v.Reported(), string(finding.Synced)).Status != statusFalse {
 		return ""
 	}
 	return Of(v).Headline

@@ -29,7 +29,7 @@ func TestStoredDamageHasAllItsFixes(t *testing.T) {
 		}
 		view := &live.View{Chroma: reconcile.Convert[chroma.Chroma](object), Object: &unstructured.Unstructured{Object: object}}
 		var verbs []string
-		for _, fix := range FixesOf(FindingOf(view, v1.Condition{Reason: string(finding.DatabaseDamaged)})) {
+		for _, fix := range FindingOf(view, v1.Condition{Reason: string(finding.DatabaseDamaged)}).Fixes() {
 			verbs = append(verbs, strings.Fields(fix.Line())[2])
 		}
 		if diff := cmp.Diff(tc.want, strings.Join(verbs, " ")); diff != "" {

@@ -8,11 +8,10 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
 
-// Statuses of a condition, and Crossplane's own condition and annotation.
+// Statuses of a condition, and Crossplane's annotation.
 const (
 	statusTrue, statusFalse, statusUnknown = "True", "False", "Unknown"
 
-	synced           = "Synced"
 	annotationPaused = "crossplane.io/paused"
 )
 
@@ -41,8 +40,7 @@ func (s situation) failsOnDamage() bool {
 	failures := []finding.Reason{
 		finding.CrashLoopBackOff, finding.SegmentationFault, finding.Completed, finding.PodNotReady,
 	}
-	return s.condition(finding.DataIntact).Reason == string(finding.DatabaseDamaged) &&
-		slices.Contains(failures, finding.Reason(s.condition(finding.ServerReady).Reason))
+	return s.has(finding.DataIntact, finding.DatabaseDamaged) && slices.Contains(failures, finding.Reason(s.condition(finding.ServerReady).Reason))
 }
 
 // isCutOff by the conditions of one reconciliation.
@@ -50,96 +48,83 @@ func isCutOff(conditions []v1.Condition) bool {
 	if live.Find(conditions, string(finding.DataRestored)).Status == statusFalse {
 		return false
 	}
-	return live.Find(conditions, string(finding.ServerReady)).Status == statusTrue && live.Find(conditions, "Ready").Status == statusFalse
+	return live.Find(conditions, string(finding.ServerReady)).Status == statusTrue && live.Find(conditions, string(finding.Ready)).Status == statusFalse
 }
 
-// A rule applies when its condition has one of the statuses, and when its function says so. Both are optional.
-type rule struct {
-	condition finding.ConditionType
-	statuses  []string
-	when      func(situation) bool
-	// reason to report. Default: that of the condition.
-	reason finding.Reason
-	// serves: users can work with the object all the same.
-	serves bool
+// failed returns the condition of a type if it has failed.
+func (s situation) failed(kind finding.ConditionType) v1.Condition {
+	condition := s.condition(kind)
+	return only(kind.Fails(condition.Status, finding.Reason(condition.Reason)), condition)
 }
 
-// rules in the order of what a user has to know first. The first rule that applies wins. While Crossplane does not
-// reconcile an object, all of its conditions can be old.
-func rules() []rule {
-	machinery := func(why finding.Reason) func(situation) bool {
-		return func(s situation) bool { return s.machinery == why }
+func (s situation) has(kind finding.ConditionType, why finding.Reason) bool {
+	return s.condition(kind).Reason == string(why)
+}
+
+func only(applies bool, condition v1.Condition) v1.Condition {
+	if applies {
+		return condition
 	}
-	isFalse, isTrue, isOpen := []string{statusFalse}, []string{statusTrue}, []string{statusFalse, statusUnknown}
-	return []rule{
-		{reason: finding.Deleting, when: func(s situation) bool { return s.deleting }},
-		{reason: finding.Paused, when: func(s situation) bool { return s.paused }},
-		{reason: finding.FunctionMissing, when: machinery(finding.FunctionMissing)},
+	return v1.Condition{}
+}
+
+// own is a finding of the plugin, as a condition without a type.
+func own(applies bool, why finding.Reason, detail string) v1.Condition {
+	return only(applies, v1.Condition{Reason: string(why), Finding: finding.Finding{Reason: why, Detail: detail}})
+}
+
+// ofCrossplane come first: while Crossplane does not reconcile an object, all of its conditions can be old.
+func (s situation) ofCrossplane() []v1.Condition {
+	notSynced := s.failed(finding.Synced)
+	return []v1.Condition{
+		own(s.deleting, finding.Deleting, ""),
+		own(s.paused, finding.Paused, ""),
+		own(s.machinery == finding.FunctionMissing, finding.FunctionMissing, ""),
 		// The function can have a Pod on the same Node.
-		{condition: finding.ServerReady, statuses: isFalse, when: func(s situation) bool {
-			return s.condition(finding.ServerReady).Reason == string(finding.NodeLost)
-		}},
-		{reason: finding.FunctionDown, when: machinery(finding.FunctionDown)},
-		{reason: finding.CompositionMissing, condition: synced, statuses: isFalse, when: machinery(finding.CompositionMissing)},
-		{reason: finding.ObjectReplaced, when: func(s situation) bool { return s.replaced }},
-		{reason: finding.NotSynced, condition: synced, statuses: isFalse},
-		// A new Vald is not deployed, and a new server does not start, until the restore has found its backup.
-		{condition: finding.DataRestored, statuses: isFalse, when: func(s situation) bool {
-			reason := finding.Reason(s.condition(finding.DataRestored).Reason)
-			hasOwnFix := s.condition(finding.ServerReady).Reason == string(finding.RestoreNeedsAgent)
-			return reason == finding.RestoreBlocked && !hasOwnFix ||
-				reason != finding.RestoreWaiting && s.condition(finding.WaitingClusterCreate).Type != ""
-		}},
-		// An unfinished phase is the cause of a Vald that does not serve.
-		{condition: finding.WaitingClusterCreate, statuses: isOpen},
-		{condition: finding.WaitingCreateVrs, statuses: isOpen},
-		{condition: finding.ValdCompleted, statuses: isOpen},
-		{condition: finding.DataIntact, statuses: isFalse, when: situation.failsOnDamage},
-		{condition: finding.ServerReady, statuses: isFalse},
-		{condition: finding.GatewayReady, statuses: isOpen, when: func(s situation) bool { return s.cutOff }},
-		{condition: finding.ServerReady, statuses: isOpen, when: func(s situation) bool {
-			return s.condition(finding.ServerReady).Reason == string(finding.ValdNotObserved) && s.condition("Ready").Status != statusTrue
-		}},
-		{reason: finding.NotReconciled, when: func(s situation) bool {
-			return s.condition(finding.ServerReady).Type == "" && s.condition(finding.ValdCompleted).Type == ""
-		}},
-		// The server still serves. This is the last chance to copy the data.
-		{condition: finding.UpgradeBlocked, statuses: isTrue, when: func(s situation) bool {
-			return s.condition(finding.UpgradeBlocked).Reason == string(finding.PVCTerminating)
-		}},
-		{condition: finding.DataRestored, statuses: isFalse},
-		{reason: finding.NotReconciled, when: func(s situation) bool { return s.behind }, serves: true},
-		{reason: finding.DataVersionUnknown, when: func(s situation) bool { return s.incident }, serves: true},
-		// Without the log, nothing is lost yet. The user may have chosen this.
-		{condition: finding.DataIntact, statuses: isFalse, serves: true, when: func(s situation) bool {
-			return s.condition(finding.DataIntact).Reason != string(finding.LogIncomplete)
-		}},
-		{condition: finding.UpgradeBlocked, statuses: isTrue, serves: true},
-		// Vald answers without its index manager, and during an update.
-		{condition: finding.ServerReady, statuses: []string{statusTrue, statusUnknown}, serves: true, when: func(s situation) bool {
-			return s.condition(finding.ValdCompleted).Type != "" && !fine(s.condition(finding.ServerReady))
-		}},
-		{condition: finding.Indexing, statuses: isFalse, serves: true},
-		{condition: finding.GatewayReady, statuses: isFalse, serves: true},
-		{condition: finding.GarbageCollected, statuses: isFalse, serves: true},
-		{condition: finding.SwitchPending, statuses: isTrue, serves: true},
-		{condition: finding.FieldsIgnored, statuses: isTrue, serves: true},
-		{condition: finding.RestartPending, statuses: isTrue, serves: true},
+		only(s.has(finding.ServerReady, finding.NodeLost), s.failed(finding.ServerReady)),
+		own(s.machinery == finding.FunctionDown, finding.FunctionDown, ""),
+		own(notSynced.Type != "" && s.machinery == finding.CompositionMissing, finding.CompositionMissing, notSynced.Message),
+		own(s.replaced, finding.ObjectReplaced, ""),
+		own(notSynced.Type != "", finding.NotSynced, notSynced.Message),
 	}
 }
 
-// attention is what a user has to know first, as a condition without a type where no condition says it. Its reason is
-// empty when there is nothing to know.
+// before returns the exceptions to the order of the conditions: what matters more than a failure of this type.
+func (s situation) before(kind finding.ConditionType) []v1.Condition {
+	server, gateway := s.condition(finding.ServerReady), s.condition(finding.GatewayReady)
+	isVald := s.condition(finding.ValdCompleted).Type != ""
+	switch kind {
+	case finding.WaitingClusterCreate: // A new Vald is not deployed, and a new server does not start, until the restore has found its backup.
+		blocks := s.has(finding.DataRestored, finding.RestoreBlocked) && !s.has(finding.ServerReady, finding.RestoreNeedsAgent)
+		delaysVald := !s.has(finding.DataRestored, finding.RestoreWaiting) && s.condition(kind).Type != ""
+		return []v1.Condition{only(blocks || delaysVald, s.failed(finding.DataRestored))}
+	case finding.ServerReady:
+		return []v1.Condition{only(s.failsOnDamage(), s.failed(finding.DataIntact))}
+	case finding.DataRestored:
+		return []v1.Condition{
+			only(s.cutOff && gateway.Status != statusTrue, gateway),
+			only(s.has(finding.ServerReady, finding.ValdNotObserved) && s.condition(finding.Ready).Status != statusTrue, server),
+			own(server.Type == "" && !isVald, finding.NotReconciled, ""),
+			// The server still serves. This is the last chance to copy the data.
+			only(s.has(finding.UpgradeBlocked, finding.PVCTerminating), s.failed(finding.UpgradeBlocked)),
+		}
+	case finding.DataIntact:
+		return []v1.Condition{own(s.behind, finding.NotReconciled, ""), own(s.incident, finding.DataVersionUnknown, "")}
+	case finding.Indexing: // Vald answers without its index manager, and during an update.
+		return []v1.Condition{only(isVald && !fine(server), server)}
+	}
+	return nil
+}
+
+// attention is what a user has to know first, and whether the object serves all the same. Its reason is empty when
+// there is nothing to know.
 func (s situation) attention() (found v1.Condition, serves bool) {
-	for _, rule := range rules() {
-		condition := s.condition(rule.condition)
-		if rule.condition != "" && !slices.Contains(rule.statuses, condition.Status) || rule.when != nil && !rule.when(s) {
-			continue
+	candidates := s.ofCrossplane()
+	for _, known := range finding.Conditions() {
+		candidates = append(append(candidates, s.before(known.Type)...), only(known.Effect != finding.Warns, s.failed(known.Type)))
+		if at := slices.IndexFunc(candidates, func(c v1.Condition) bool { return c.Status+c.Reason != "" }); at >= 0 {
+			return candidates[at], known.Effect != finding.Stops
 		}
-		if rule.reason != "" {
-			return v1.Condition{Reason: string(rule.reason), Finding: finding.Finding{Reason: rule.reason, Detail: condition.Message}}, rule.serves
-		}
-		return condition, rule.serves
 	}
 	return v1.Condition{}, true
 }

@@ -3,6 +3,7 @@ package status
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
@@ -12,10 +13,25 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
 
-const headlineOfVald = "Vald is deployed in all active clusters."
+// A Model is what every output format prints about an object. It also has the parts of the headline, because the text
+// prints them in another order.
+type Model struct {
+	v1.Status
 
-// Of returns what every output format prints about a view.
-func Of(v *live.View) v1.Status {
+	// runs says what still works, and problem what is wrong. Each can be empty.
+	runs, problem string
+	// cause is the message for the reason in Attention.
+	cause finding.Parts
+}
+
+// tell adds a sentence about a problem to the headline.
+func (m *Model) tell(sentence string) {
+	m.problem = strings.TrimSpace(m.problem + " " + sentence)
+	m.Headline = strings.TrimSpace(m.runs + " " + m.problem)
+}
+
+// Of returns the model of a view.
+func Of(v *live.View) Model {
 	out := v1.Status{
 		Header: v1.HeaderOf(v1.KindStatus), Of: v.Object.GetKind(), Namespace: v.Namespace(), Name: v.Name(),
 		Created: live.Timestamp(v.Object.GetCreationTimestamp().Time), Crossplane: crossplaneOf(v), Events: v.Events, Notes: slices.Clone(v.Notes),
@@ -37,10 +53,11 @@ func Of(v *live.View) v1.Status {
 		out.Clusters = clustersOf(v)
 	}
 	out.Resources, out.Backups, out.Restore = resourcesOf(v), backupsOf(v), restoreOf(v.Restore())
-	judge(v, &out, conditions)
-	addOtherProblems(v, &out, conditions)
-	addDeprecated(v, &out)
-	return out
+	model := Model{Status: out}
+	judge(v, &model, conditions)
+	addOtherProblems(v, &model, conditions)
+	addDeprecated(v, &model.Status)
+	return model
 }
 
 // answered tells whether the function's answer is better than the conditions in the cluster. It is not for a new object, and
@@ -53,7 +70,7 @@ func answered(v *live.View) bool {
 }
 
 // judge what a user has to know first, and what to do about it.
-func judge(v *live.View, out *v1.Status, conditions []v1.Condition) {
+func judge(v *live.View, out *Model, conditions []v1.Condition) {
 	now := situation{
 		deleting: v.Object.GetDeletionTimestamp() != nil, paused: out.Crossplane.Paused, machinery: machineryTrouble(v.Machinery),
 		replaced: !v.Replaced.None(), incident: out.Data != nil && out.Data.Unknown, behind: Behind(v), cutOff: isCutOff(out.Conditions), conditions: conditions,
@@ -63,15 +80,16 @@ func judge(v *live.View, out *v1.Status, conditions []v1.Condition) {
 	switch {
 	case !serves:
 	case out.Image.Running != "":
-		out.Headline = out.Image.Running + " runs."
+		out.runs = out.Image.Running + " runs."
 	case v.Chroma != nil:
-		out.Headline = "The status says that the server is ready."
+		out.runs = "The status says that the server is ready."
 	default:
-		out.Headline = headlineOfVald
+		out.runs = "Vald is deployed in all active clusters."
 		if server := now.condition(finding.ServerReady); server.Reason == string(finding.ValdNotObservable) {
-			out.Headline += " " + server.Message
+			out.problem = server.Message
 		}
 	}
+	out.tell("")
 	if attention.Reason == "" {
 		return
 	}
@@ -81,26 +99,8 @@ func judge(v *live.View, out *v1.Status, conditions []v1.Condition) {
 	case finding.ObjectReplaced:
 		attention.Finding = v.Replaced
 	}
-	found := FindingOf(v, attention)
-	fixes := FixesOf(found)
-	text, first := found.Text(), v1.NextStep{}
-	if attention.Finding.None() && found.Reason != finding.VolumeNotMounted {
-		text, first = cutFirstFix(attention, fixes)
-	}
-	if out.Headline != "" {
-		out.Headline += " "
-	}
-	out.Headline += cmp.Or(text, attention.Reason)
-	switch found.Reason {
-	case finding.RestoreIncomplete:
-		fixes = withRepeatedRestore(v, fixes)
-	case finding.RestoreWaiting:
-		fixes = withContinuedReplacement(v, fixes)
-	}
-	out.NextSteps = stepsOf(fixes)
-	if first.Command != "" {
-		out.NextSteps = slices.Insert(out.NextSteps, 0, first)
-	}
+	out.cause, out.NextSteps = Describe(v, attention)
+	out.tell(cmp.Or(out.cause.Text, attention.Reason))
 }
 
 // machineryTrouble is what keeps Crossplane from reconciling an object, if anything. Healthy includes the Function's Deployment.

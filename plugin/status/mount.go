@@ -15,7 +15,7 @@ func unmountedFinding(v *live.View) finding.Finding {
 		found.Detail = "No event names the cause. " + finding.OtherCausesThanMount
 	case report.OtherCause:
 		found.Detail = fmt.Sprintf("Its last event shows no lost disk. %s: %s", report.Reason, report.Message)
-		delete(found.Facts, "replaceable-pvc")
+		found.Facts.Set(finding.ReplaceablePVC, false)
 	default:
 		found.Detail = fmt.Sprintf("Kubernetes reports %s: %s", report.Reason, report.Message)
 	}

@@ -2,12 +2,10 @@ package status
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/finding"
-	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 )
 
 // UsualWait is how long a step of a start can take before its details matter to the user.
@@ -36,11 +34,11 @@ func IsPartOfFilling(reason finding.Reason) bool {
 }
 
 // ordinaryStepOf a status. Empty: its headline says more.
-func ordinaryStepOf(s v1.Status) string {
+func ordinaryStepOf(s Model) string {
 	reason := finding.Reason(s.Attention)
 	isFilling := s.Restore != nil && s.Restore.Phase == string(chroma.RestoreFilling)
 	switch {
-	case reason == finding.PodStarting && s.Pod != nil && s.Headline != startingHeadline(s): // It has a detail.
+	case reason == finding.PodStarting && s.Pod != nil && s.cause.Detail != "":
 		return ""
 	case isFilling && IsPartOfFilling(reason) && s.Restore.ID == chroma.RestoreOnCreate:
 		return "Looking for a backup to restore."
@@ -49,12 +47,8 @@ func ordinaryStepOf(s v1.Status) string {
 	case reason == finding.RestoreWaiting && s.Pod != nil: // The status of the Pod can be older than that of the restore.
 		return stepStarting
 	// For a moment, a list of Pods can have the server's own Pod while a read of that Pod finds none.
-	case reason == finding.PVCInUse && strings.HasPrefix(s.Headline, "Pod "+chroma.PodName(s.Name)+" "):
+	case reason == finding.PVCInUse && finding.Names(s.cause.Text, "Pod", chroma.PodName(s.Name)):
 		return stepChanging
 	}
 	return OrdinaryStep(reason)
-}
-
-func startingHeadline(s v1.Status) string {
-	return finding.New(finding.PodStarting, finding.Facts{"pod": s.Pod.Name}).Text()
 }

@@ -25,6 +25,8 @@ type printer struct {
 	now     time.Time
 	width   int
 	detail  Detail
+	// step is the ordinary wait that replaces the headline, if any.
+	step, headline string
 }
 
 // newPrinter for lines of a width.
@@ -39,13 +41,17 @@ func newPrinter(width int, palette terminal.Palette, now time.Time, detail Detai
 func (p printer) isVerbose() bool { return p.detail == Verbose }
 
 // print a status. It begins with the worst problem and the first command for it.
-func (p printer) print(s v1.Status) string {
-	p.out = &strings.Builder{}
+func (p printer) print(m Model) string {
+	p.out, p.step = &strings.Builder{}, p.ordinaryStep(m)
+	p.headline = cmp.Or(p.step, problemFirst(m))
+	s := m.Status
 	first, others := splitSteps(s.NextSteps)
-	if step := p.ordinaryStep(s); step != "" {
-		s.Headline, first, others = step, nil, nil
+	if p.step != "" {
+		first, others = nil, nil
 	}
-	p.head(s)
+	paint := severity(p.palette, cmp.Or(s.Attention, worstProblem(s).Reason))
+	fmt.Fprintf(p.out, "%s  %s\n", p.palette.Strong(fmt.Sprintf("%s %s/%s", s.Of, s.Namespace, s.Name)), paint(headerState(s)))
+	p.text("  ", p.headline)
 	p.out.WriteString(p.palette.StepsBelow("Next step", first, p.width))
 	switch {
 	case p.isVerbose():
@@ -75,9 +81,9 @@ func splitSteps(steps []v1.NextStep) (first, others []v1.NextStep) {
 }
 
 // ordinaryStep replaces the headline and the advice of a wait that has just begun. Empty: they stay.
-func (p printer) ordinaryStep(s v1.Status) string {
+func (p printer) ordinaryStep(s Model) string {
 	isWait := func(c v1.Condition) bool { return c.Reason == s.Attention && p.isRecent(c) }
-	if p.isVerbose() || !slices.ContainsFunc(s.Conditions, isWait) || worstProblem(s).Reason != "" {
+	if p.isVerbose() || !slices.ContainsFunc(s.Conditions, isWait) || worstProblem(s.Status).Reason != "" {
 		return ""
 	}
 	if s.Attention == string(finding.RestoreWaiting) && stillUsesOldVolume(s.Restore) { // This wait may need the user.
@@ -86,30 +92,13 @@ func (p printer) ordinaryStep(s v1.Status) string {
 	return ordinaryStepOf(s)
 }
 
-func (p printer) head(s v1.Status) {
-	paint := severity(p.palette, cmp.Or(s.Attention, worstProblem(s).Reason))
-	fmt.Fprintf(p.out, "%s  %s\n", p.palette.Strong(fmt.Sprintf("%s %s/%s", s.Of, s.Namespace, s.Name)), paint(headerState(s)))
-	p.text("  ", problemFirst(s))
-}
-
 // problemFirst returns the headline in the order for a reader: what is wrong, and then what still runs.
-func problemFirst(s v1.Status) string {
+func problemFirst(m Model) string {
 	// A problem of the data matters more than the restart that it causes.
-	if data := latest(s, string(finding.DataIntact)); isProblem(data) && !s.Healthy && ordinaryStepOf(s) != "" {
-		problem, _ := cutCommand(data)
-		return finding.Append(problem, ordinaryStepOf(s))
+	if data := latest(m.Status, string(finding.DataIntact)); isProblem(data) && !m.Healthy && ordinaryStepOf(m) != "" {
+		return finding.Append(withoutCommand(data), ordinaryStepOf(m))
 	}
-	for _, good := range []string{s.Image.Running + " runs.", headlineOfVald} {
-		problem, isGood := strings.CutPrefix(s.Headline, good)
-		if !isGood {
-			continue
-		}
-		if s.Attention == "" && problem == "" {
-			problem, _ = cutCommand(worstProblem(s))
-		}
-		return strings.TrimSpace(finding.Append(problem, good))
-	}
-	return s.Headline
+	return strings.TrimSpace(finding.Append(cmp.Or(m.problem, withoutCommand(worstProblem(m.Status))), m.runs))
 }
 
 // headerState returns the phase. The phase Completed of a Vald only means that Helm has deployed it, so the header adds whether it serves.

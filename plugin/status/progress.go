@@ -32,13 +32,13 @@ type startLines struct {
 }
 
 // line for a status. prepared says that the agent's work before the start is done.
-func (l *startLines) line(s v1.Status, prepared bool, now time.Time) string {
+func (l *startLines) line(s Model, prepared bool, now time.Time) string {
 	switch {
 	case s.Pod != nil && s.Pod.Progress != nil:
 		l.step = "The agent is " + work(s.Pod.Progress) + "."
 	case s.Pod == nil || s.Attention != string(finding.PodStarting):
 		l.step, l.detail = "", ""
-	case s.Headline != startingHeadline(s):
+	case s.cause.Detail != "":
 		l.detail = s.Headline
 	case prepared && cmp.Or(l.step, l.detail) != "":
 		return stepStarting

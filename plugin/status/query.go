@@ -9,7 +9,6 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/function-chroma/function-chroma/internal/cluster"
-	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/live"
 	"github.com/function-chroma/function-chroma/plugin/live/target"
@@ -39,14 +38,14 @@ const (
 )
 
 // Read returns the status of the target.
-func (q Query) Read(ctx context.Context) (v1.Status, error) {
+func (q Query) Read(ctx context.Context) (Model, error) {
 	read := live.Glance
 	if q.Detail == Verbose {
 		read = live.Gather
 	}
 	view, err := read(ctx, q.Cluster, q.Target.Kind, q.Namespace, q.Target.Name, q.Now())
 	if err != nil {
-		return v1.Status{}, q.absent(ctx, err)
+		return Model{}, q.absent(ctx, err)
 	}
 	view.ReadVolume(ctx, q.Cluster)
 	view.ReadProgress(ctx, q.Cluster)
@@ -78,7 +77,7 @@ func (q Query) absent(ctx context.Context, err error) error {
 }
 
 // Text returns the status as users read it.
-func (q Query) Text(status v1.Status) string {
+func (q Query) Text(status Model) string {
 	printer := newPrinter(terminal.Width(q.Streams.Out), q.Palette(), q.Now(), q.Detail)
 	return printer.print(status)
 }
@@ -87,7 +86,7 @@ func (q Query) Text(status v1.Status) string {
 func Report(view *live.View) (text, document []byte, err error) {
 	model := Of(view)
 	var programs bytes.Buffer
-	if err := terminal.Document(&programs, terminal.YAML, model); err != nil {
+	if err := terminal.Document(&programs, terminal.YAML, model.Status); err != nil {
 		return nil, nil, err
 	}
 	printer := newPrinter(terminal.DefaultWidth, terminal.Palette{}, view.Now, Verbose)

@@ -48,16 +48,16 @@ func (p printer) restore(s v1.Status) {
 // briefRestore is silent about a first start that had nothing to restore, unless the repository has other backups.
 func (p printer) briefRestore(s v1.Status) {
 	last, condition := s.Restore, live.Find(s.Conditions, string(finding.DataRestored))
-	if last == nil || last.Phase == string(chroma.RestoreStartedEmpty) && !strings.Contains(condition.Message, "kubectl ") {
+	if last == nil || last.Phase == string(chroma.RestoreStartedEmpty) && !finding.AdvisesCommand.In(condition.Message) {
 		return
 	}
 	if !fine(condition) { // The condition says what is missing.
 		p.line("Restore", p.replacement(s))
 		return
 	}
-	text := strings.TrimPrefix(condition.Message, finding.Lookup(finding.Restored).Message+" ")
+	text := cmp.Or(finding.Parse(finding.Restored, condition.Message).Detail, condition.Message)
 	// The commands of an earlier restore do not end a new problem.
-	if s.Attention != "" && strings.Contains(text, "kubectl ") {
+	if s.Attention != "" && finding.AdvisesCommand.In(text) {
 		text = last.Phase
 	}
 	if last.ID == chroma.RestoreEmptied {

@@ -12,10 +12,10 @@ import (
 )
 
 func conditionWith(why finding.Reason) v1.Condition {
-	facts := finding.Facts{"name": "demo", "server": "demo", "namespace": "apps", "backup-account": "saver"}
+	facts := finding.Facts{"name": "demo", "namespace": "apps", "backup-account": "saver"}
 	return v1.Condition{
 		Type: string(finding.Lookup(why).Conditions[0]), Status: statusFalse,
-		Reason: string(why), Message: finding.New(why, facts).Message(),
+		Reason: string(why), Message: finding.New(why, facts).In(finding.RestartCompletesLog).Message(),
 	}
 }
 
@@ -32,7 +32,7 @@ func TestWorstProblemHasFirstCommand(t *testing.T) {
 		"OnlyTheCause":  {[]finding.Reason{finding.ContinuousBlocked, finding.BackupNeedsAccount}, []string{"kubectl create serviceaccount saver -n apps"}},
 		"Outdated":      {[]finding.Reason{finding.BackupSucceeded, finding.BackupFailed}, nil},
 	} {
-		var status v1.Status
+		var status Model
 		for _, why := range tc.reasons {
 			status.Conditions = append(status.Conditions, conditionWith(why))
 		}
@@ -74,16 +74,11 @@ func TestFixLeavesHeadline(t *testing.T) {
 	facts := finding.Facts{"name": "demo", "namespace": "apps", "collections": "large"}
 	inFunction := finding.New(finding.IndexNotBuilt, facts).With(finding.Facts{"more-memory": "512Mi"})
 	condition := v1.Condition{Reason: string(finding.IndexNotBuilt), Message: inFunction.Message()}
-	for name, tc := range map[string]struct {
-		known []finding.Fix
-		want  v1.NextStep
-	}{
-		"PluginHasFacts":   {inFunction.Fixes(), v1.NextStep{}},
-		"PluginLacksFacts": {finding.New(finding.IndexNotBuilt, facts).Fixes(), stepsOf(inFunction.Fixes())[0]},
-	} {
-		text, step := cutFirstFix(condition, tc.known)
-		if diff := cmp.Diff([]any{inFunction.Text(), tc.want}, []any{text, step}); diff != "" {
-			t.Errorf("%s: -want, +got:\n%s", name, diff)
-		}
+	chroma := &unstructured.Unstructured{}
+	chroma.SetName("demo")
+	chroma.SetNamespace("apps")
+	parts, steps := Describe(&live.View{Object: chroma, XR: chroma}, condition)
+	if diff := cmp.Diff([]any{inFunction.Text(), StepsOf(inFunction.Fixes())}, []any{parts.Text, steps}); diff != "" {
+		t.Errorf("only the function knows the limit: -want, +got:\n%s", diff)
 	}
 }

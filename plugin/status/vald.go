@@ -16,7 +16,7 @@ import (
 )
 
 // withVald adds the Pods and the vectors of a ValdOperatorRelease. What cannot be read becomes a note.
-func withVald(ctx context.Context, client *cluster.Client, v *live.View, out v1.Status) v1.Status {
+func withVald(ctx context.Context, client *cluster.Client, v *live.View, out Model) Model {
 	if v.Chroma != nil {
 		return out
 	}
@@ -58,13 +58,13 @@ func withVald(ctx context.Context, client *cluster.Client, v *live.View, out v1.
 }
 
 // addLostIndex leaves the Vald healthy, so that no command that waits for it fails.
-func addLostIndex(out *v1.Status, lost finding.Finding) {
+func addLostIndex(out *Model, lost finding.Finding) {
 	// The agents have said it themselves, so it is true also while the conditions are outdated.
 	if out.Attention == "" || out.Attention == string(finding.NotReconciled) {
 		out.Attention = string(lost.Reason)
 	}
-	out.Headline += " " + lost.Text()
-	first, others := out.NextSteps, stepsOf(lost.Fixes())
+	out.tell(lost.Text())
+	first, others := out.NextSteps, StepsOf(lost.Fixes())
 	if out.Attention == string(lost.Reason) {
 		first, others = others, first
 	}

@@ -13,7 +13,7 @@ func TestLostIndexOutranksOnlyPendingReconciliation(t *testing.T) {
 	for before, want := range map[finding.Reason]finding.Reason{
 		"": finding.AgentLostIndex, finding.NotReconciled: finding.AgentLostIndex, finding.NodeLost: finding.NodeLost,
 	} {
-		status := v1.Status{Attention: string(before)}
+		status := Model{Status: v1.Status{Attention: string(before)}}
 		addLostIndex(&status, finding.New(finding.AgentLostIndex, nil))
 		if diff := cmp.Diff(string(want), status.Attention); diff != "" {
 			t.Errorf("after %q: -want, +got:\n%s", before, diff)

@@ -38,7 +38,7 @@ func Follow(ctx context.Context, f factory.Factory, client *cluster.Client, obje
 
 // Follow waits until the target is ready. It prints a line for each change, and the status at the end.
 func (q Query) Follow(ctx context.Context, timeout time.Duration, failure Failure) error {
-	var last v1.Status
+	var last Model
 	var failed error
 	var start startLines
 	err := q.Watch(ctx, timeout, "a ready server that has the latest spec", func(ctx context.Context) (string, bool, error) {
@@ -58,7 +58,7 @@ func (q Query) Follow(ctx context.Context, timeout time.Duration, failure Failur
 		if isPending {
 			failed = nil
 		}
-		ready := settled(view, last)
+		ready := settled(view, last.Status)
 		done := failed != nil || ready && !isPending
 		if done {
 			view.ReadVolume(ctx, q.Cluster)
@@ -77,7 +77,7 @@ func (q Query) Follow(ctx context.Context, timeout time.Duration, failure Failur
 	if failed != nil {
 		return failed
 	}
-	if blocked := latest(last, string(finding.UpgradeBlocked)); err == nil && blocked.Status == statusTrue {
+	if blocked := latest(last.Status, string(finding.UpgradeBlocked)); err == nil && blocked.Status == statusTrue {
 		return exit.Errorf(exit.Refused, "the change to the spec is blocked: %s", blocked.Reason)
 	}
 	return err

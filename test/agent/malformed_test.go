@@ -11,6 +11,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
@@ -59,9 +60,9 @@ func TestDamageThatBackupFindsLasts(t *testing.T) {
 		t.Fatalf("want damage that a quick start does not find, got %+v and the error %v", got, err)
 	}
 
-	wantEnd(t, s.secret, s.arguments(t), 1, report.MessageDamage, "The agent now checks")
+	wantEnd(t, s.secret, s.arguments(t), int(report.CodeDamaged), string(finding.SaysDamage), "The agent now checks")
 	s.await("a report of the damage", func() bool { return s.stored().IsDamaged() && s.stored().Changed })
-	wantEnd(t, s.secret, s.arguments(t), 1, report.MessageDamage, "gives no copy")
+	wantEnd(t, s.secret, s.arguments(t), int(report.CodeDamaged), string(finding.SaysDamage), "gives no copy")
 
 	later, err := s.chroma.CreateCollection(t.Context(), client.Collection{Name: "later"})
 	must(t, err, s.chroma.Add(t.Context(), later.ID, documents("old", 0, 5)))

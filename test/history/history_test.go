@@ -25,6 +25,7 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/internal/versions"
+	"github.com/function-chroma/function-chroma/test/support/immutable"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -121,7 +122,7 @@ func (h *history) serve(folder string) *served {
 	s := &served{t: h.t, program: server.RequireOrRequested(h.t, h.version), folder: folder, sparse: hasSparse(h.t, h.version)}
 	h.foreign = h.foreign || s.sparse
 	// The server that migrates an old folder keeps the old columns in some connections, and fails a third of the time, also without the agent.
-	if migrations, _ := chromadb.ReadImmutable(h.t.Context(), folder); migrations.Python() && migrations.Metadata < 4 {
+	if migrations, _ := immutable.Migrations(h.t.Context(), folder); migrations.Python() && migrations.Metadata < 4 {
 		s.client()
 		s.stop()
 	}

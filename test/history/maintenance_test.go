@@ -16,9 +16,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/test/support/immutable"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -87,7 +87,7 @@ func replaceDatabase(t *testing.T, folder string, dump bool) {
 // maintain the folder of a stopped server as its users do, by chance. It says whether the log has lost entries, or can lose them now.
 func (h *history) maintain(random *rand.Rand) (edited bool) {
 	h.t.Helper()
-	if migrations, err := chromadb.ReadImmutable(h.t.Context(), h.folder); err != nil || migrations.Python() || random.IntN(2) == 0 {
+	if migrations, err := immutable.Migrations(h.t.Context(), h.folder); err != nil || migrations.Python() || random.IntN(2) == 0 {
 		return false
 	}
 	entries := func() int { return h.count(h.copyOf(h.folder), `SELECT count(*) FROM embeddings_queue`) }

@@ -14,7 +14,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/erase"
 	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 	"github.com/function-chroma/function-chroma/agent/volume/log"
@@ -24,6 +23,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/test/support/immutable"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -324,7 +324,7 @@ func (l *timeline) start(with agent) *served {
 }
 
 func (l *timeline) startWithAgent(with agent, wasProtected, damaged bool) *served {
-	migrations, _ := chromadb.ReadImmutable(l.t.Context(), l.folder)
+	migrations, _ := immutable.Migrations(l.t.Context(), l.folder)
 	if l.erase = (erase.Erasure{}); l.release == "" && !migrations.Python() && l.writer.oneIn(3) {
 		l.erase = erase.Erasure{Request: fmt.Sprint(l.Uint64()), RemoveFolders: true}
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
+	"github.com/function-chroma/function-chroma/test/support/immutable"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
@@ -64,7 +65,7 @@ func Write(ctx context.Context, from Release, folder string) (*Data, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot write the data of a trial with %s: %w", from.Program, err)
 	}
-	data.migrations, err = chromadb.ReadImmutable(ctx, folder)
+	data.migrations, err = immutable.Migrations(ctx, folder)
 	return data, err
 }
 
@@ -104,7 +105,7 @@ func (d *Data) Open(ctx context.Context, to Release, folder string) (Report, err
 	if err != nil {
 		return report, err
 	}
-	report.Left, err = chromadb.ReadImmutable(ctx, folder)
+	report.Left, err = immutable.Migrations(ctx, folder)
 	if err != nil {
 		return report, err
 	}

@@ -23,6 +23,7 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/catalog"
+	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/internal/retry"
 	"github.com/function-chroma/function-chroma/internal/transfer/chromaapi"
@@ -84,7 +85,7 @@ func (b Backup) save(ctx context.Context, to saver, out io.Writer) (*v1alpha1.Ba
 	}
 	status, err := to.save(ctx, began, verifyCopy)
 	if sqlite.IsMalformed(err) {
-		return nil, b.reportDamage(ctx, err)
+		return nil, exit.With(report.CodeDamaged, b.reportDamage(ctx, err))
 	}
 	return status, err
 }
@@ -162,8 +163,11 @@ func (b Backup) try(ctx context.Context, folder string) (again bool, err error) 
 		return false, backupport.ErrUnknownFormat
 	}
 	if response.StatusCode != http.StatusOK {
-		again = response.StatusCode != http.StatusConflict
-		return again, fmt.Errorf("the agent gives no copy: %s", backupport.TextOf(response))
+		err = fmt.Errorf("the agent gives no copy: %s", backupport.TextOf(response))
+		if response.Header.Get(backupport.HeaderDamaged) != "" {
+			err = exit.With(report.CodeDamaged, err)
+		}
+		return response.StatusCode != http.StatusConflict, err
 	}
 	err = snapshot.Import(folder, response.Body)
 	return !errors.Is(err, syscall.ENOSPC), err

@@ -16,7 +16,6 @@ import (
 	"github.com/function-chroma/function-chroma/agent/restic"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/catalog"
-	"github.com/function-chroma/function-chroma/internal/report"
 )
 
 // settings that backup and export share.
@@ -157,7 +156,8 @@ func (s saver) conclude(ctx context.Context, status *v1alpha1.BackupStatus) erro
 	status.Size = max(status.Size, saved.Size) // A list of the backups also counts the small files beside the data.
 	switch err := all.CheckLatestFinds(saved); {
 	case errors.Is(err, catalog.ErrNoChoice): // Another backup would change nothing.
-		status.Message = sentences(status.Message, fmt.Sprintf("%s (%v).", report.MessageLatestAsks, err))
+		status.NotLatest = true
+		status.Message = sentences(status.Message, fmt.Sprintf("A restore of latest would stop and ask for an ID (%v).", err))
 	case err != nil:
 		return err
 	case !s.skipReadBack:

@@ -14,6 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/backupport"
 	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/internal/report"
 )
 
@@ -74,6 +75,7 @@ func (s *sidecar) backedUp(response http.ResponseWriter, request *http.Request) 
 // export the database to a backup.
 func (s *sidecar) export(response http.ResponseWriter, request *http.Request) {
 	if damage := s.knownDamage(); damage != "" {
+		response.Header().Set(backupport.HeaderDamaged, "true")
 		http.Error(response, damage, http.StatusConflict)
 		return
 	}
@@ -102,6 +104,9 @@ func (s *sidecar) export(response http.ResponseWriter, request *http.Request) {
 	switch {
 	case err == nil:
 	case !out.began:
+		if sqlite.IsMalformed(err) {
+			response.Header().Set(backupport.HeaderDamaged, "true")
+		}
 		http.Error(response, err.Error(), http.StatusConflict)
 	default:
 		panic(http.ErrAbortHandler) // The client sees that the copy is incomplete.

@@ -4,19 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
 )
 
-var (
-	// ErrUnfinished says that the journal has an unfinished write. The next server that opens the volume completes the write or undoes it.
-	ErrUnfinished = errors.New("the journal of the database has an unfinished write")
-	// ErrGap says that a migration is missing. No release of Chroma leaves one out.
-	ErrGap = errors.New("migrations are missing")
-)
+// ErrGap says that a migration is missing. No release of Chroma leaves one out.
+var ErrGap = errors.New("migrations are missing")
 
 // Migrations that a database has.
 type Migrations compatibility.Migrations
@@ -27,31 +21,6 @@ func (m Migrations) String() string {
 
 func (m Migrations) byFolder() map[string]int {
 	return map[string]int{"sysdb": m.System, "metadb": m.Metadata, "embeddings_queue": m.Queue}
-}
-
-// ReadImmutable the migrations of the volume in a folder. It writes nothing, so the volume can be mounted read-only. No server may write to the
-// volume meanwhile.
-func ReadImmutable(ctx context.Context, folder string) (Migrations, error) {
-	file, err := filepath.Abs(filepath.Join(folder, sqlite.Database))
-	if err != nil {
-		return Migrations{}, fmt.Errorf("cannot find the database: %w", err)
-	}
-	// SQLite would take a missing file for an empty database.
-	if _, err := os.Stat(file); err != nil {
-		return Migrations{}, fmt.Errorf("cannot find the database: %w", err)
-	}
-	// SQLite ignores the journal of an immutable database, so the journal must not have an unfinished write.
-	for _, journal := range []string{file + "-journal", file + "-wal"} {
-		if info, err := os.Stat(journal); err == nil && info.Size() > 0 {
-			return Migrations{}, fmt.Errorf("cannot read %s: %w", file, ErrUnfinished)
-		}
-	}
-	db, err := sqlite.Immutable(ctx, folder)
-	if err != nil {
-		return Migrations{}, err
-	}
-	defer db.Close()
-	return ReadMigrations(ctx, db)
 }
 
 // ReadMigrations of an open database.

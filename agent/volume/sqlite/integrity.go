@@ -16,7 +16,7 @@ import (
 )
 
 // ErrDatabaseDamaged says that only a backup can help.
-var ErrDatabaseDamaged = errors.New(report.MessageDamage)
+var ErrDatabaseDamaged = errors.New("SQLite finds damage in chroma.sqlite3")
 
 // CheckDatabase lets SQLite check each ordinary table with its indexes, also the tables that store the full-text index. It does not compare
 // that index with the documents: SQLite calls it malformed if a document has a NUL character, although the server works.

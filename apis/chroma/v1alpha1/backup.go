@@ -165,6 +165,9 @@ type BackupStatus struct {
 	// Continues is the ID of a full backup. This backup is that one with the later steps of a continuous backup.
 	// +optional
 	Continues string `json:"continues,omitempty"`
+	// NotLatest: a restore of latest would stop and ask for an ID, instead of choosing this backup.
+	// +optional
+	NotLatest bool `json:"notLatest,omitempty"`
 	// OwnerUID is the UID of the object that was backed up. Only a list of the repository has it.
 	// +optional
 	OwnerUID string `json:"ownerUID,omitempty"`
@@ -216,6 +219,9 @@ type BackupFailure struct {
 	// Message with the cause, if it is known.
 	// +optional
 	Message string `json:"message,omitempty"`
+	// Damaged: SQLite has found damage in the copy of the database.
+	// +optional
+	Damaged bool `json:"damaged,omitempty"`
 }
 
 // BackupName of the CronJob, of the Service through which it reads the data, and of the Secret that users should create. The name of a

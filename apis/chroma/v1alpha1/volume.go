@@ -51,6 +51,9 @@ type VolumeStatus struct {
 	// Message with more details, like an error.
 	// +optional
 	Message string `json:"message,omitempty"`
+	// SuspectVectors: the agent took vectors from a damaged index, so some of them can be old or torn.
+	// +optional
+	SuspectVectors bool `json:"suspectVectors,omitempty"`
 	// Restart: the agent asks the function to replace the Pod, because the server has stalled. It asks once for each entry of the log.
 	// +optional
 	Restart bool `json:"restart,omitempty"`

@@ -125,9 +125,7 @@ func (s system) leaseFinding() finding.Finding {
 	}
 	for _, condition := range deployment.Status.Conditions {
 		if condition.Type == appsv1.DeploymentProgressing && s.Now.Sub(condition.LastUpdateTime.Time) < leaseTime {
-			found := finding.New(finding.ComponentsStarting, nil).On(sysdb.Kind, sysdb.Workload)
-			found.Detail = "It takes over the MemberLists."
-			return found
+			return finding.New(finding.ComponentsStarting, nil).On(sysdb.Kind, sysdb.Workload).Adding("It takes over the MemberLists.")
 		}
 	}
 	return finding.Finding{}

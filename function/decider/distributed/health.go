@@ -179,7 +179,7 @@ func (h health) catalogConditions(facts finding.Facts, collector repair) (out []
 			indexing = finding.New(finding.CatalogUnread, nil)
 		}
 		if !h.hasProfile {
-			indexing = indexing.With(finding.Facts{"profile": "Production"})
+			indexing = indexing.In(finding.NoProfile)
 		}
 		add(finding.Indexing, indexing)
 		add(finding.GarbageCollected, garbageFinding(h.catalog.HasGarbage, collector.failed(h.now)))

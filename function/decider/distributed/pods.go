@@ -126,9 +126,7 @@ func (s system) rolloutStuck(component chart.Component, pods []corev1.Pod) findi
 
 // stuck component: the user has to delete its Pod.
 func stuck(component chart.Component, pod corev1.Pod, why string) finding.Finding {
-	found := finding.New(finding.RolloutStuck, finding.Facts{"pod": pod.Name}).On(component.Kind, component.Workload)
-	found.Detail = why
-	return found
+	return finding.New(finding.RolloutStuck, finding.Facts{"pod": pod.Name}).On(component.Kind, component.Workload).Adding(why)
 }
 
 // podFinding says what keeps a Pod of a component from getting ready. None: it is ready, or starting. A migration Job has no
@@ -169,23 +167,14 @@ func (s system) redact(said string) string {
 }
 
 func podReady(pod corev1.Pod) bool {
-	ready := readiness(pod)
+	ready := protocol.PodCondition(&pod, corev1.PodReady)
 	return ready.Status == corev1.ConditionTrue && pod.DeletionTimestamp == nil
 }
 
 // notReadySince is when a Pod stopped being ready, or was created.
 func notReadySince(pod corev1.Pod) time.Time {
-	if ready := readiness(pod); ready.Type != "" {
+	if ready := protocol.PodCondition(&pod, corev1.PodReady); ready.Type != "" {
 		return ready.LastTransitionTime.Time
 	}
 	return pod.CreationTimestamp.Time
-}
-
-func readiness(pod corev1.Pod) corev1.PodCondition {
-	for _, condition := range pod.Status.Conditions {
-		if condition.Type == corev1.PodReady {
-			return condition
-		}
-	}
-	return corev1.PodCondition{}
 }

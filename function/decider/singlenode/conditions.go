@@ -26,9 +26,7 @@ func Facts(of *chroma.Chroma) finding.Facts {
 	if running := cmp.Or(of.Status.Image, of.Status.RecoveryImage); running != of.Spec.Image {
 		facts["running"] = running
 	}
-	if of.Spec.Backup != nil {
-		facts["with-repository"] = of.GetName()
-	}
+	facts.Set(finding.HasRepository, of.Spec.Backup != nil)
 	if of.Spec.Resources != nil && !of.Spec.Resources.Limits.Memory().IsZero() {
 		const mebibyte, least = 1 << 20, 512
 		facts["more-memory"] = fmt.Sprintf("%dMi", max(least, of.Spec.Resources.Limits.Memory().Value()/mebibyte*2))

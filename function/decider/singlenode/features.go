@@ -74,7 +74,7 @@ func (a assessment) serverForBackups(d decision) backup.Server {
 		(d.volume.State == chroma.VolumeLogIncomplete || d.volume.State == chroma.VolumeIndexDamaged)
 	switch {
 	case a.settings.Agent.Disabled:
-		server.Obstacle = finding.New(finding.BackupNeedsAgent, finding.Facts{"agent-mode": "Enabled"})
+		server.Obstacle = finding.New(finding.BackupNeedsAgent, nil).In(finding.AgentOff)
 	case a.pod != nil && !a.pod.hasAgent():
 		server.Obstacle = finding.New(finding.BackupNeedsAgent, nil)
 	case d.volume != nil && d.volume.WithoutWAL:

@@ -30,9 +30,8 @@ func (w world) invalid() finding.Finding {
 	if len(problems) > 0 {
 		return finding.Finding{
 			Reason: finding.InvalidSpec,
-			Facts:  finding.Facts{"invalid-name": name},
 			Detail: fmt.Sprintf("metadata.name %q: %s", name, problems[0]),
-		}
+		}.In(finding.InvalidName)
 	}
 	switch {
 	case storage == nil, storage.Size == nil, storage.Size.Sign() <= 0:

@@ -32,12 +32,8 @@ func (p *serverPod) awaitsMount() (time.Time, bool) {
 	if p == nil || protocol.Ended(p.Pod) || p.DeletionTimestamp != nil || p.isReady() {
 		return time.Time{}, false
 	}
-	for _, c := range p.Status.Conditions {
-		if c.Type == corev1.PodReadyToStartContainers && c.Status == corev1.ConditionFalse {
-			return c.LastTransitionTime.Time, true
-		}
-	}
-	return time.Time{}, false
+	c := protocol.PodCondition(p.Pod, corev1.PodReadyToStartContainers)
+	return c.LastTransitionTime.Time, c.Status == corev1.ConditionFalse
 }
 
 // mountQuestions ask for the Secrets that a Pod may be waiting for. Its other Secrets are optional, and it needs no

@@ -121,7 +121,7 @@ func (a assessment) keep() podPlan {
 		plan.ttl = ttlChanging
 	}
 	if a.pvc != nil && !pvc.NeverBound(a.pvc) && a.chroma.Spec.Backup != nil {
-		plan.server = plan.server.With(finding.Facts{"replaceable-pvc": a.pvc.GetName()})
+		plan.server = plan.server.In(finding.ReplaceablePVC)
 	}
 	if a.pvc == nil || !pvc.NeverBound(a.pvc) || a.pod.Spec.NodeName != "" {
 		return plan
@@ -132,12 +132,12 @@ func (a assessment) keep() podPlan {
 	}
 	switch missing := a.answers[askStorageClass].Absent(); {
 	case a.restore.Loss().Declared: // A new Chroma would forget which backup the user has chosen.
-		plan.server = plan.server.With(finding.Facts{"replacing-pvc": a.pvc.GetName()})
+		plan.server = plan.server.In(finding.ReplacingPVC)
 	case class != "" && missing && a.Now.Sub(a.pod.CreationTimestamp.Time) > bindingTime:
 		plan.server.Reason = finding.Unschedulable
 		plan.server = plan.server.With(finding.Facts{"missing-class": class})
 	case plan.server.Reason == finding.Unschedulable:
-		plan.server = plan.server.With(finding.Facts{"unbound-pvc": a.pvc.GetName()})
+		plan.server = plan.server.In(finding.UnboundPVC)
 	}
 	return plan
 }

@@ -154,12 +154,8 @@ func (p *serverPod) server() *corev1.ContainerStatus {
 
 // mounted says whether the kubelet has mounted the volumes, and since when.
 func (p *serverPod) mounted() (time.Time, bool) {
-	for _, c := range p.Status.Conditions {
-		if c.Type == corev1.PodReadyToStartContainers && c.Status == corev1.ConditionTrue {
-			return c.LastTransitionTime.Time, true
-		}
-	}
-	return time.Time{}, false
+	c := protocol.PodCondition(p.Pod, corev1.PodReadyToStartContainers)
+	return c.LastTransitionTime.Time, c.Status == corev1.ConditionTrue
 }
 
 // agentArguments returns what the function has told the agent. The Pod can be nil.

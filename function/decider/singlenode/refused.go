@@ -48,8 +48,7 @@ func (a assessment) refusedFinding() finding.Finding {
 	if a.pod == nil {
 		return found
 	}
-	found.Detail = strings.TrimPrefix(found.Detail+". The server runs with the last spec that was ready.", ". ")
-	return found.With(finding.Facts{"retry": a.chroma.GetName()})
+	return found.Adding("The server runs with the last spec that was ready.").In(finding.CanRetry)
 }
 
 // refusalLosesProof says whether one refusal of the Pod that follows another would end the attempt. Crossplane cannot

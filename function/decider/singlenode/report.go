@@ -126,9 +126,7 @@ func (w world) dataFinding(volume *chroma.VolumeStatus, without chroma.Retry) fi
 		return finding.New(finding.AgentDisabled, nil)
 	case without.Attempts > 0:
 		facts := finding.Facts{"agent-image": without.Refused}
-		if without.Refused == "" {
-			facts = finding.Facts{"agent-setting": "agent.image"}
-		}
+		facts.Set(finding.NoAgentImage, without.Refused == "")
 		return finding.Finding{Reason: finding.NotChecked, Detail: without.Message, Facts: facts}
 	case bare:
 		return finding.New(finding.NotChecked, nil)
@@ -141,9 +139,9 @@ func (w world) dataFinding(volume *chroma.VolumeStatus, without chroma.Retry) fi
 	case volume.Emptied,
 		prepared != nil && prepared.HadNoData() && w.pod.GetAnnotations()[chroma.AnnotationHasData] != "":
 		if w.chroma.Spec.Backup == nil {
-			return finding.New(finding.DataMissing, finding.Facts{"without-backups": w.chroma.GetName()})
+			return finding.New(finding.DataMissing, nil).In(finding.EmptyWithoutBackups)
 		}
-		return finding.New(finding.DataMissing, finding.Facts{"started-empty": w.chroma.GetName()})
+		return finding.New(finding.DataMissing, nil).In(finding.EmptyWithBackups)
 	}
 	return w.reportFinding(*volume)
 }
@@ -161,21 +159,19 @@ func (w world) reportFinding(volume chroma.VolumeStatus) finding.Finding {
 		return DamageFinding(w.chroma, w.memory.backups.Complete, volume.Message)
 	case protected && w.pod.gaveDamagedCopy(w.memory.backups.Failure):
 		found.Reason, found.Detail = finding.NotChecked, "The last backup found damage in its copy of the database."
-		found.Facts["damaged-copy"] = w.chroma.GetName()
+		found.Facts.Set(finding.DamagedCopy, true)
 	case protected && volume.WithoutWAL:
 		if found.Reason == finding.IndexRebuilt {
 			found.Detail = found.Text()
 		}
 		found.Reason = finding.WithoutWAL
 	case protected && w.pod != nil && objects.ReportsOnlyAtStart(w.pod.Pod):
-		found.Detail = strings.TrimSpace(found.Detail + " This Pod reports a later change only after its next start.")
+		found = found.Adding("This Pod reports a later change only after its next start.")
 	case volume.State == chroma.VolumeNotChecked && w.pod != nil:
 		if version := w.pod.versionOf(w.pod.sentImage()); compatibility.FormatOf(version) == compatibility.FormatUnknown {
 			found.Facts["new-version"] = version.Title()
 		}
 	}
-	if !ptr.Deref(w.chroma.Spec.Storage.KeepLog, true) {
-		found.Facts["unkept-log"] = w.chroma.GetName()
-	}
+	found.Facts.Set(finding.LogNotKept, !ptr.Deref(w.chroma.Spec.Storage.KeepLog, true))
 	return found
 }

@@ -3,7 +3,6 @@ package singlenode
 import (
 	"cmp"
 	"maps"
-	"strings"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/feature/compaction"
@@ -96,10 +95,9 @@ func (a assessment) stallFinding(found finding.Finding, plan podPlan) finding.Fi
 	case next != "":
 	case a.pod != nil && a.pod.report != nil && !a.pod.report.Restart && plan.policy == protocol.Keep:
 		next = "The agent asks for a restart only once, so the function keeps the server."
-		found = found.With(finding.Facts{"kept-server": a.chroma.GetName()})
+		found = found.In(finding.ServerKept)
 	default:
 		next = "The agent repairs the volume before the next server starts."
 	}
-	found.Detail = strings.TrimSpace(finding.Finding{Detail: found.Detail}.Text() + " " + next)
-	return found
+	return found.Adding(next)
 }

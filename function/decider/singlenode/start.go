@@ -123,8 +123,7 @@ func (a assessment) create(plan podPlan) podPlan {
 // recording says which version is being recorded, and what the provider reports if it cannot write.
 func (w world) recording(next versioning.Candidate) finding.Finding {
 	found := finding.New(finding.VersionRecordPending, finding.Facts{"version": next.Release.Version.Title()})
-	found.Detail = protocol.Trouble(w.Observed[chroma.RoleLedger])
-	return found
+	return found.Adding(protocol.Trouble(w.Observed[chroma.RoleLedger]))
 }
 
 func (w world) podRefused() finding.Finding {

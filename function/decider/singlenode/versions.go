@@ -11,7 +11,6 @@ import (
 // versionsInput selects what package versioning needs to assess a blueprint.
 func (w world) versionsInput(of blueprint, volume pvc.Volume, edit versioning.Edit) versioning.Input {
 	return versioning.Input{
-		Name:        w.chroma.GetName(),
 		Settings:    w.settings.Images,
 		Spec:        versioning.Spec{Image: of.spec.Image, Product: of.spec.Product, Allowances: of.allowances},
 		UserImage:   w.chroma.Spec.Image,

@@ -16,6 +16,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/shared/protocol"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/internal/words"
 )
 
@@ -109,10 +110,11 @@ func (b Backups) failureAfter(
 	var failures []chroma.BackupFailure
 	for _, pod := range b.pods {
 		if backupPhase(pod) == corev1.PodFailed && savedBy(pod) == nil {
-			failures = append(
-				failures,
-				chroma.BackupFailure{Type: chroma.BackupFailed, Time: pod.CreationTimestamp, Message: b.causeOfFailure(pod)},
-			)
+			ended := protocol.Terminated(protocol.ContainerStatus(pod, chroma.ComponentBackup))
+			failures = append(failures, chroma.BackupFailure{
+				Type: chroma.BackupFailed, Time: pod.CreationTimestamp, Message: b.causeOfFailure(pod),
+				Damaged: ended != nil && ended.ExitCode == int32(report.CodeDamaged),
+			})
 		}
 	}
 	job := ptr.Deref(b.cronJob, batchv1.CronJob{}).Status
@@ -202,7 +204,7 @@ func incompleteFinding(backup *chroma.BackupStatus) finding.Finding {
 	facts := finding.Facts{"snapshot": fmt.Sprintf("%.8s", backup.Snapshot), "lacking": "vectors of " + names}
 	if backup.Method == chroma.BackupThroughAPI {
 		facts["lacking"] = "all or a part of " + names
-		facts["server"] = "" // Its log is not the cause, so a restart is no fix.
+		facts.Set(finding.RestartCompletesLog, false) // Its log is not the cause, so a restart is no fix.
 	}
 	return finding.Finding{Reason: finding.BackupIncomplete, Detail: backup.Warnings(), Facts: facts}
 }

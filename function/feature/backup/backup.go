@@ -198,9 +198,7 @@ func (b Backups) Decide(in feature.Input, server Server, remembered Attempts) (f
 		result.TTL = feature.TTLWaiting
 	}
 	facts := finding.Facts{"cronjob": b.name()}
-	if b.Kind == SingleNode {
-		facts["server"] = b.Name
-	}
+	facts.Set(finding.RestartCompletesLog, b.Kind == SingleNode)
 	result.Conditions = in.Report(finding.BackupReady, status, found.With(facts))
 	return result, attempts
 }
@@ -280,7 +278,7 @@ func (b Backups) finding(in feature.Input, server Server, last Attempts) finding
 		found.Detail = server.Delay
 	}
 	if found.Reason == finding.BackupIncomplete && !server.LacksVectors {
-		found = found.With(finding.Facts{"server": ""}) // The log is complete again, so a restart is no fix.
+		found = found.NotIn(finding.RestartCompletesLog) // The log is complete again, so a restart is no fix.
 	}
 	if server.LacksVectors && found.Level() != finding.Problem {
 		return finding.New(finding.BackupNeedsLog, nil)

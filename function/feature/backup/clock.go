@@ -1,12 +1,14 @@
 package backup
 
 import (
+	"cmp"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/shared/protocol"
 )
 
 // clockTolerance is how far the time of a backup, which is from the clock of a node, may differ from another clock.
@@ -23,12 +25,7 @@ func plausibleTime(reported metav1.Time, pod corev1.Pod) metav1.Time {
 }
 
 func scheduledAt(pod corev1.Pod) metav1.Time {
-	for _, condition := range pod.Status.Conditions {
-		if condition.Type == corev1.PodScheduled && !condition.LastTransitionTime.IsZero() {
-			return condition.LastTransitionTime
-		}
-	}
-	return pod.CreationTimestamp
+	return cmp.Or(protocol.PodCondition(&pod, corev1.PodScheduled).LastTransitionTime, pod.CreationTimestamp)
 }
 
 // isAhead says whether a backup is dated in the future. The Pod of a continuous backup runs for weeks, so plausibleTime

@@ -39,15 +39,14 @@ func (s Server) WithAgent(agent settings.Agent, answers map[string]reconcile.Fou
 	}
 	switch image := workload.AgentImage(agent, answers); {
 	case agent.Disabled:
-		s.Obstacle = finding.First(s.Obstacle, finding.New(finding.BackupNeedsAgent, finding.Facts{"agent-mode": "Enabled"}))
+		s.Obstacle = finding.First(s.Obstacle, finding.New(finding.BackupNeedsAgent, nil).In(finding.AgentOff))
 	case image != "":
 		s.AgentImage = image
 	// The plugin has no FunctionRevision.
 	case !agent.Unavailable() && reconcile.Answered(workload.AgentQuestions(agent), answers):
 		s.Obstacle = finding.First(s.Obstacle, finding.Finding{
 			Reason: finding.BackupNeedsAgent, Detail: "The function does not know its own image.",
-			Facts: finding.Facts{"image-setting": "agent.image"},
-		})
+		}.In(finding.NoAgentImage))
 	}
 	return s
 }

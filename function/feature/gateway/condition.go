@@ -92,7 +92,7 @@ func (d decision) podTrouble() string {
 			return fmt.Sprintf("Pod %s has not reached the server.", pod.Name)
 		}
 	}
-	if reachable && deploymentCondition(seen.deployment, appsv1.DeploymentProgressing).Status == corev1.ConditionFalse {
+	if reachable && workload.DeploymentCondition(seen.deployment, appsv1.DeploymentProgressing).Status == corev1.ConditionFalse {
 		return "The rollout makes no progress."
 	}
 	return ""
@@ -118,18 +118,6 @@ func replicaFailure(deployment *appsv1.Deployment) finding.Finding {
 		return finding.Finding{}
 	}
 	return finding.Finding{Reason: finding.GatewayPodsRefused, Detail: message}
-}
-
-func deploymentCondition(
-	deployment *appsv1.Deployment,
-	kind appsv1.DeploymentConditionType,
-) appsv1.DeploymentCondition {
-	for _, condition := range ptr.Deref(deployment, appsv1.Deployment{}).Status.Conditions {
-		if condition.Type == kind {
-			return condition
-		}
-	}
-	return appsv1.DeploymentCondition{}
 }
 
 // rolledOut says whether a Deployment has all its Pods, and no older ones.

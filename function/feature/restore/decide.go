@@ -108,7 +108,7 @@ func (r Restore) obstacle(target Target) finding.Finding {
 	case r.status.Phase != chroma.RestoreChoosing && (!target.Ready || target.API == nil):
 		return waits("It needs a server that is ready with its spec: see the conditions ServerReady and UpgradeBlocked.")
 	case !target.BackupsStopped:
-		return waits("The backups must stop first.").With(finding.Facts{"running-backup": "backup"})
+		return waits("The backups must stop first.").In(finding.BackupRuns)
 	case target.AgentImage == "":
 		return waits("")
 	}

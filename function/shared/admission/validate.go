@@ -28,7 +28,7 @@ func ValidatePod(spec chroma.ChromaSpec) field.ErrorList {
 		problems = append(problems, validateToleration(spec.Tolerations[i], path.Child("tolerations").Index(i))...)
 	}
 	if name := spec.PriorityClassName; name != "" {
-		problems = append(problems, invalidWhere(validation.IsDNS1123Subdomain(name), path.Child("priorityClassName"), name)...)
+		problems = append(problems, InvalidWhere(validation.IsDNS1123Subdomain(name), path.Child("priorityClassName"), name)...)
 	}
 	if spec.Resources != nil {
 		problems = append(problems, ValidateResources(*spec.Resources, path.Child("resources"))...)
@@ -39,14 +39,14 @@ func ValidatePod(spec chroma.ChromaSpec) field.ErrorList {
 func validateToleration(toleration corev1.Toleration, path *field.Path) field.ErrorList {
 	var problems field.ErrorList
 	if toleration.Key != "" {
-		problems = append(problems, invalidWhere(validation.IsQualifiedName(toleration.Key), path.Child("key"), toleration.Key)...)
+		problems = append(problems, InvalidWhere(validation.IsQualifiedName(toleration.Key), path.Child("key"), toleration.Key)...)
 	}
 	switch toleration.Operator {
 	case corev1.TolerationOpEqual, "":
 		if toleration.Key == "" {
 			problems = append(problems, field.Invalid(path.Child("operator"), toleration.Operator, "must be Exists when the key is empty"))
 		}
-		problems = append(problems, invalidWhere(validation.IsValidLabelValue(toleration.Value), path.Child("value"), toleration.Value)...)
+		problems = append(problems, InvalidWhere(validation.IsValidLabelValue(toleration.Value), path.Child("value"), toleration.Value)...)
 	case corev1.TolerationOpExists:
 		if toleration.Value != "" {
 			problems = append(problems, field.Invalid(path.Child("value"), toleration.Value, "must be empty with operator Exists"))
@@ -94,7 +94,7 @@ func validateResource(name corev1.ResourceName, quantity resource.Quantity, path
 	switch {
 	case name == corev1.ResourceCPU, name == corev1.ResourceMemory, name == corev1.ResourceEphemeralStorage, hugePages(name):
 	case strings.Contains(string(name), "/"):
-		problems = invalidWhere(validation.IsQualifiedName(string(name)), path, string(name))
+		problems = InvalidWhere(validation.IsQualifiedName(string(name)), path, string(name))
 		if extended(name) && quantity.MilliValue()%1000 != 0 {
 			problems = append(problems, field.Invalid(path, quantity.String(), "must be a whole number"))
 		}
@@ -116,7 +116,8 @@ func hugePages(name corev1.ResourceName) bool {
 	return strings.HasPrefix(string(name), corev1.ResourceHugePagesPrefix)
 }
 
-func invalidWhere(problems []string, path *field.Path, value string) field.ErrorList {
+// InvalidWhere returns an error for each problem of a value.
+func InvalidWhere(problems []string, path *field.Path, value string) field.ErrorList {
 	var out field.ErrorList
 	for _, problem := range problems {
 		out = append(out, field.Invalid(path, value, problem))

@@ -89,9 +89,9 @@ func Finding(answers map[string]reconcile.Found, pods ...corev1.Pod) finding.Fin
 // IsMarked says whether Kubernetes has made a Pod unready because of its Node. The kubelet would give a reason. A Pod
 // that was not ready before gets no such mark.
 func IsMarked(pod corev1.Pod) bool {
-	ready := conditionOf(&pod, corev1.PodReady)
+	ready := protocol.PodCondition(&pod, corev1.PodReady)
 	return ready.Status == corev1.ConditionFalse && ready.Reason == "" &&
-		conditionOf(&pod, corev1.ContainersReady).Status == corev1.ConditionTrue
+		protocol.PodCondition(&pod, corev1.ContainersReady).Status == corev1.ConditionTrue
 }
 
 // StateOf returns the state of a Pod's Node, from the answers to Questions.
@@ -102,7 +102,7 @@ func StateOf(pod *corev1.Pod, answers map[string]reconcile.Found) State {
 // isAwaited says whether a Pod is not ready, and no other Pod takes its place yet. An evicted Pod stays for as long as
 // its Node is lost, but a ReplicaSet or a Job has replaced it.
 func isAwaited(pod *corev1.Pod) bool {
-	if conditionOf(pod, corev1.PodReady).Status == corev1.ConditionTrue || pod.Spec.NodeName == "" || protocol.Ended(pod) {
+	if protocol.PodCondition(pod, corev1.PodReady).Status == corev1.ConditionTrue || pod.Spec.NodeName == "" || protocol.Ended(pod) {
 		return false
 	}
 	return pod.DeletionTimestamp == nil || !isReplaceable(pod)
@@ -111,13 +111,4 @@ func isAwaited(pod *corev1.Pod) bool {
 func isReplaceable(pod *corev1.Pod) bool {
 	owner := metav1.GetControllerOfNoCopy(pod)
 	return owner != nil && (owner.Kind == "ReplicaSet" || owner.Kind == "Job")
-}
-
-func conditionOf(pod *corev1.Pod, kind corev1.PodConditionType) corev1.PodCondition {
-	for _, condition := range pod.Status.Conditions {
-		if condition.Type == kind {
-			return condition
-		}
-	}
-	return corev1.PodCondition{}
 }

@@ -24,10 +24,8 @@ func PodFinding(pod corev1.Pod) finding.Finding {
 			return found.With(finding.Facts{"pod": pod.Name, "node": pod.Spec.NodeName, "container": status.Name, "image": status.Image}).On("Pod", pod.Name)
 		}
 	}
-	for _, condition := range pod.Status.Conditions {
-		if condition.Type == corev1.PodScheduled && condition.Status == corev1.ConditionFalse {
-			return finding.Finding{Reason: finding.Unschedulable, Facts: finding.Facts{"pod": pod.Name}, Detail: condition.Message}.On("Pod", pod.Name)
-		}
+	if scheduled := PodCondition(&pod, corev1.PodScheduled); scheduled.Status == corev1.ConditionFalse {
+		return finding.Finding{Reason: finding.Unschedulable, Facts: finding.Facts{"pod": pod.Name}, Detail: scheduled.Message}.On("Pod", pod.Name)
 	}
 	return finding.Finding{}
 }
@@ -108,4 +106,14 @@ func ContainerStatus(pod corev1.Pod, container string) corev1.ContainerStatus {
 		}
 	}
 	return corev1.ContainerStatus{}
+}
+
+// PodCondition returns the condition of a type. It is empty until Kubernetes reports it.
+func PodCondition(pod *corev1.Pod, kind corev1.PodConditionType) corev1.PodCondition {
+	for _, condition := range pod.Status.Conditions {
+		if condition.Type == kind {
+			return condition
+		}
+	}
+	return corev1.PodCondition{}
 }

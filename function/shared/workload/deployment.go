@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -13,17 +14,23 @@ import (
 
 // ReplicaFailure says why the API server refuses the Pods of a Deployment, which can be nil. Empty: it does not.
 func ReplicaFailure(deployment *appsv1.Deployment) string {
-	for _, failure := range ptr.Deref(deployment, appsv1.Deployment{}).Status.Conditions {
-		if failure.Type != appsv1.DeploymentReplicaFailure || failure.Status != corev1.ConditionTrue {
-			continue
-		}
-		// Each try has another name for the Pod, and a message that changes starts another reconciliation.
-		if _, cause, named := strings.Cut(failure.Message, " is forbidden: "); named {
-			return cause
-		}
-		return failure.Message
+	failure := DeploymentCondition(deployment, appsv1.DeploymentReplicaFailure)
+	if failure.Status != corev1.ConditionTrue {
+		return ""
 	}
-	return ""
+	// Each try has another name for the Pod, and a message that changes starts another reconciliation.
+	_, cause, _ := strings.Cut(failure.Message, " is forbidden: ")
+	return cmp.Or(cause, failure.Message)
+}
+
+// DeploymentCondition returns the condition of a type. It is empty without the Deployment or the condition.
+func DeploymentCondition(of *appsv1.Deployment, kind appsv1.DeploymentConditionType) appsv1.DeploymentCondition {
+	for _, condition := range ptr.Deref(of, appsv1.Deployment{}).Status.Conditions {
+		if condition.Type == kind {
+			return condition
+		}
+	}
+	return appsv1.DeploymentCondition{}
 }
 
 // Avoids says whether the scheduler must keep the server away from another Pod of its Chroma.

@@ -82,7 +82,7 @@ type Finding struct {
 	Object string `json:"object"`
 	// The path of the field.
 	Field string `json:"field,omitempty"`
-	// The reason that the function would report. Empty if the API server would refuse the object.
+	// The reason. To see what it means: kubectl chroma explain REASON
 	Reason string `json:"reason,omitempty"`
 	// What is wrong.
 	Message string `json:"message"`

@@ -97,12 +97,12 @@ func (c *checker) conditions(v *live.View) {
 		}
 	}
 	// A new collection works even if the others are stalled or outdated.
-	for _, kind := range []finding.ConditionType{finding.ServerReady, finding.Indexing, finding.GarbageCollected} {
-		condition := live.ConditionOf(v.XR, string(kind))
-		outdated := condition.Reason == string(finding.PostgresOutdated) ||
-			condition.Reason == string(finding.BucketOutdated)
-		if condition.Status == "False" && (kind != finding.ServerReady || outdated) {
-			c.addf(string(kind), failed, "%s: %s", condition.Reason, condition.Message)
+	for _, known := range finding.Conditions() {
+		condition := live.ConditionOf(v.XR, string(known.Type))
+		why := finding.Reason(condition.Reason)
+		isOfOthers := known.Type == finding.Indexing || known.Type == finding.GarbageCollected
+		if known.Type.Fails(condition.Status, why) && (isOfOthers || why == finding.PostgresOutdated || why == finding.BucketOutdated) {
+			c.addf(condition.Type, failed, "%s: %s", why, condition.Message)
 		}
 	}
 }

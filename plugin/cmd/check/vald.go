@@ -68,8 +68,8 @@ func (c *checker) vald(ctx context.Context, argument string) error {
 func (c *checker) valdConditions(v *live.View) {
 	condition := func(kind finding.ConditionType) v1.Condition { return live.ConditionOf(v.Object, string(kind)) }
 	result, message := passed, "the Vald Helm Operator has deployed every ValdRelease"
-	for _, kind := range []finding.ConditionType{finding.WaitingClusterCreate, finding.WaitingCreateVrs, finding.ValdCompleted} {
-		if phase := condition(kind); phase.Status != "True" {
+	for _, known := range finding.Conditions()[finding.WaitingClusterCreate.Rank() : finding.ValdCompleted.Rank()+1] {
+		if phase := condition(known.Type); phase.Status != "True" {
 			result, message = failed, cmp.Or(phase.Message, "Crossplane has not reconciled the object yet")
 			break
 		}

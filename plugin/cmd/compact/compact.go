@@ -189,7 +189,7 @@ func (o *options) await(v *live.View, request string) change.Action {
 
 // pending says what a request waits for.
 func pending(v *live.View, request string) status.Pending {
-	if condition := live.ConditionOf(v.XR, string(finding.Compacted)); strings.Contains(condition.Message, request) {
+	if condition := live.ConditionOf(v.XR, string(finding.Compacted)); finding.Names(condition.Message, "request", request) {
 		return status.Pending(condition.Message)
 	}
 	return status.Pending("Waiting for the function to accept the request. A function of an earlier release ignores it.")

@@ -10,13 +10,13 @@ import (
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
-	"github.com/function-chroma/function-chroma/plugin/render"
+	"github.com/function-chroma/function-chroma/plugin/lint"
 )
 
 // lint the manifest, because a printed one reaches no API server. It prints the warnings, and returns the errors.
 func (o *options) lint(ctx context.Context, manifest []byte, knowsInstallation bool) error {
 	o.files.Stdin, o.files.Generated = o.Streams.In, manifest
-	findings, err := render.Lint(ctx, o.files)
+	findings, err := lint.Run(ctx, o.files)
 	if err != nil {
 		return err
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/live"
 	"github.com/function-chroma/function-chroma/plugin/live/target"
+	"github.com/function-chroma/function-chroma/plugin/status"
 	"github.com/function-chroma/function-chroma/plugin/terminal"
 )
 
@@ -88,14 +89,14 @@ func explanationsOf(reason string) []v1.Explanation {
 		if !strings.EqualFold(string(entry.Reason), reason) {
 			continue
 		}
-		entry = explain.InGeneral(entry)
+		entry = entry.InGeneral()
 		out := v1.Explanation{Reason: string(entry.Reason), Of: kindsWith(entry.Reason), Meaning: strings.TrimSpace(entry.Message + " " + entry.Background)}
 		for _, condition := range entry.Conditions {
 			out.Conditions = append(out.Conditions, string(condition))
 		}
-		fixes := make([]string, 0, len(entry.Fixes))
-		for _, fix := range entry.Fixes {
-			fixes = append(fixes, v1.NextStep{Why: fix.Purpose, Command: fix.Line()}.String())
+		var fixes []string
+		for _, step := range status.StepsOf(entry.Fixes) {
+			fixes = append(fixes, step.String())
 		}
 		out.Remedy = cmp.Or(strings.Join(fixes, "\n"), "Nothing needs to be done.")
 		return []v1.Explanation{out}

@@ -69,18 +69,20 @@ type explanation struct {
 	nextSteps  []v1.NextStep
 	// condition is the explained type, or the one of an object that has the reason and the message.
 	condition, message string
+	// isPlain says that the message is only the first sentence of the meaning.
+	isPlain bool
 	// reasons that the explained condition type can have.
 	reasons []string
 }
 
 // names of reasons and of condition types that match.
 func names(match func(string) bool) []string {
-	all := []string{"Ready", "Synced", "Responsive"} // Crossplane's own.
+	var all []string
 	for _, entry := range slices.Concat(finding.Table(), others()) {
 		all = append(all, string(entry.Reason))
-		for _, condition := range entry.Conditions {
-			all = append(all, string(condition))
-		}
+	}
+	for _, condition := range finding.Conditions() {
+		all = append(all, string(condition.Type))
 	}
 	slices.Sort(all)
 	return slices.DeleteFunc(slices.Compact(all), func(name string) bool { return !match(name) })
@@ -127,12 +129,14 @@ func read(ctx context.Context, f factory.Factory, argument string) (*live.View, 
 // explainName of a reason, of a condition type, or of both: Completed is both.
 func explainName(name string) []explanation {
 	var out []explanation
-	if finding.Lookup(finding.Reason(name)).Message != "" {
-		out = append(out, explain(name))
-	}
-	for _, entry := range others() {
+	for _, entry := range slices.Concat(finding.Table(), others()) {
 		if string(entry.Reason) == name {
-			out = append(out, explainEntry(entry))
+			entry = entry.InGeneral()
+			one := explanation{reason: name, meaning: strings.TrimSpace(entry.Message + " " + entry.Background), nextSteps: status.StepsOf(entry.Fixes)}
+			for _, condition := range entry.Conditions {
+				one.conditions = append(one.conditions, string(condition))
+			}
+			out = append(out, one)
 		}
 	}
 	kind := finding.ConditionType(name)
@@ -160,25 +164,19 @@ func conditionsOf(view *live.View, current func(string) string) ([]explanation, 
 		if answer := view.Answer.Condition(condition.Type); answer.Reason == condition.Reason && answer.Message == condition.Message {
 			condition = answer
 		}
-		found := status.FindingOf(view, condition)
-		one := explain(string(found.Reason))
-		if one.meaning == "" {
+		entry := finding.Lookup(status.FindingOf(view, condition).Reason) // A phase of Vald has a more exact reason there.
+		if entry.Message == "" {
 			continue
 		}
-		one.condition, one.message = condition.Type, condition.Message
-		if found.Reason == finding.VolumeNotMounted { // The events can rule out the fix in the condition's message.
-			one.message = found.Text()
+		one := explanation{reason: string(entry.Reason), condition: condition.Type, message: condition.Message, meaning: entry.Background}
+		if entry.Level != finding.Good {
+			var parts finding.Parts
+			parts, one.nextSteps = status.Describe(view, condition)
+			one.message = parts.Text
 		}
-		one.meaning = finding.Lookup(found.Reason).Background
 		// Other facts than those of every object are in the message of the condition.
-		if text := status.FindingOf(view, v1.Condition{Reason: one.reason}).Text(); !strings.Contains(text, "<") {
-			one.meaning = strings.TrimSpace(text + " " + one.meaning)
-		}
-		one.conditions, one.nextSteps = nil, nil // The message names its condition.
-		if found.Level() != finding.Good {
-			for _, fix := range status.FixesOf(found) {
-				one.nextSteps = append(one.nextSteps, v1.NextStep{Why: fix.Purpose, Command: fix.Line()})
-			}
+		if plain := status.FindingOf(view, v1.Condition{Reason: one.reason}); plain.HasFacts() {
+			one.meaning, one.isPlain = strings.TrimSpace(plain.Text()+" "+one.meaning), condition.Message == plain.Text()
 		}
 		out = grouped(out, one)
 	}
@@ -198,26 +196,11 @@ func grouped(all []explanation, one explanation) []explanation {
 	return append(all, one)
 }
 
-func explain(reason string) explanation {
-	return explainEntry(InGeneral(finding.Lookup(finding.Reason(reason))))
-}
-
-func explainEntry(entry finding.Entry) explanation {
-	out := explanation{reason: string(entry.Reason), meaning: strings.TrimSpace(entry.Message + " " + entry.Background)}
-	for _, condition := range entry.Conditions {
-		out.conditions = append(out.conditions, string(condition))
-	}
-	for _, fix := range entry.Fixes {
-		out.nextSteps = append(out.nextSteps, v1.NextStep{Why: fix.Purpose, Command: fix.Line()})
-	}
-	return out
-}
-
 func print(f factory.Factory, found []explanation) error {
 	palette, text := f.Palette(), ""
 	var good []string
 	found = slices.DeleteFunc(found, func(one explanation) bool {
-		if !isGood(one) {
+		if !one.isPlain || finding.Lookup(finding.Reason(one.reason)).Level != finding.Good {
 			return false
 		}
 		good = append(good, one.reason)
@@ -231,10 +214,7 @@ func print(f factory.Factory, found []explanation) error {
 			}
 			text += palette.Strong(cmp.Or(one.reason, one.condition)) + "\n" + palette.Fields("Conditions", strings.Join(one.conditions, ", "))
 		}
-		if !strings.HasPrefix(one.meaning, one.message) { // The message is often the same sentence.
-			for _, step := range one.nextSteps {
-				one.message = strings.TrimSuffix(one.message, " "+step.String())
-			}
+		if one.message != "" && !one.isPlain {
 			text += palette.Fields("Now", one.condition+": "+one.message)
 		}
 		if i+1 < len(found) && found[i+1].reason == one.reason {
@@ -256,11 +236,6 @@ func print(f factory.Factory, found []explanation) error {
 // needsNothing says whether neither the table nor the message has advice.
 func needsNothing(one explanation) bool {
 	entry := finding.Lookup(finding.Reason(one.reason))
-	hasAdvice := len(one.nextSteps) > 0 || strings.Contains(one.message, "kubectl ")
+	hasAdvice := len(one.nextSteps) > 0 || finding.AdvisesCommand.In(one.message)
 	return one.reason != "" && !hasAdvice && (entry.Level == finding.Good || len(entry.Fixes) == 0)
-}
-
-// isGood tells whether a condition of an object needs no explanation.
-func isGood(one explanation) bool {
-	return finding.Lookup(finding.Reason(one.reason)).Level == finding.Good && one.message != "" && strings.HasPrefix(one.meaning, one.message)
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/exit"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/factory"
+	"github.com/function-chroma/function-chroma/plugin/lint"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
 	"github.com/function-chroma/function-chroma/plugin/render"
 	"github.com/function-chroma/function-chroma/plugin/terminal"
@@ -40,7 +41,7 @@ To check an image against existing data, use kubectl chroma upgrade check -f FIL
 		Args: files.TakeArguments,
 		RunE: func(command *cobra.Command, _ []string) error {
 			files.Stdin, files.Namespace = f.Streams.In, f.NamespaceFlag()
-			findings, incomplete := render.Lint(command.Context(), files)
+			findings, incomplete := lint.Run(command.Context(), files)
 			if incomplete != nil && len(findings) == 0 {
 				return incomplete
 			}
@@ -73,7 +74,7 @@ func print(f factory.Factory, output string, findings []v1.Finding) error {
 		if finding.Level == v1.LevelWarning {
 			paint = palette.Warn
 		}
-		text.WriteString(paint(finding.Level) + ": " + render.Text(finding) + "\n")
+		text.WriteString(paint(finding.Level) + ": " + lint.Text(finding) + "\n")
 	}
 	if len(findings) == 0 {
 		text.WriteString(palette.Good("No problems found.") + "\n")

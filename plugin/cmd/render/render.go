@@ -10,6 +10,7 @@ import (
 	"k8s.io/cli-runtime/pkg/printers"
 
 	"github.com/function-chroma/function-chroma/plugin/factory"
+	"github.com/function-chroma/function-chroma/plugin/lint"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
 	"github.com/function-chroma/function-chroma/plugin/preview/trace"
 	"github.com/function-chroma/function-chroma/plugin/render"
@@ -69,7 +70,14 @@ func (o *options) run(ctx context.Context, f factory.Factory) error {
 	if o.crossplaneFolder != "" {
 		with.CasesAt = f.Now()
 	}
-	result, err := render.Run(ctx, o.Files, with, f.Streams.ErrOut)
+	cluster, err := o.Read()
+	if err == nil {
+		err = lint.Validate(ctx, cluster, f.Streams.ErrOut)
+	}
+	if err != nil {
+		return err
+	}
+	result, err := cluster.Run(ctx, with, f.Streams.ErrOut)
 	if err != nil {
 		return err
 	}

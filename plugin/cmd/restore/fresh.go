@@ -13,6 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
 	"github.com/function-chroma/function-chroma/function/shared/workload"
 	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/job/backups"
 	"github.com/function-chroma/function-chroma/plugin/live"
@@ -98,7 +99,7 @@ func (o *options) fillingFailure(v *live.View) error {
 	container := fillingOf(v)
 	switch ended := protocol.Terminated(container); {
 	case ended == nil || ended.ExitCode == 0:
-	case hasOlderFunction(v.Reported()) && strings.Contains(ended.Message, "was made through the API"):
+	case hasOlderFunction(v.Reported()) && finding.SaysOnlyFiles.In(ended.Message):
 		return exit.Errorf(exit.Refused, "%s. %s\nThen delete the empty Chroma, and run the command again: %s",
 			onlyFiles, upgradeFunction, deleteCommand(v))
 	case o.rewind != nil && ended.Message != "", container.RestartCount >= toleratedFailures:

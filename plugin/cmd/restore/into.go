@@ -11,6 +11,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/shared/workload"
 	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/job"
 	"github.com/function-chroma/function-chroma/plugin/job/backups"
@@ -181,7 +182,7 @@ func (o *options) runInPlace(
 		return err
 	}
 	err := o.follow(ctx, v, request.ID)
-	if v.SingleNode() && exit.CodeOf(err) == exit.Refused && !strings.Contains(err.Error(), "--replace") {
+	if v.SingleNode() && exit.CodeOf(err) == exit.Refused && !finding.AdvisesReplace.In(err.Error()) {
 		return fmt.Errorf("%w\n%s", err, o.orReplace(v, request.Snapshot))
 	}
 	return err

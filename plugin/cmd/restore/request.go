@@ -160,7 +160,7 @@ func knowsNoReplacement(v *live.View, request chroma.RestoreRequest) bool {
 		return sent.ID == request.ID && request.LostPVC == v.Chroma.Status.PVCUID
 	}
 	return live.RestoreRequest(last.Request).Replace && last.Replacement == "" &&
-		(last.Runs() || strings.Contains(last.Message, "unknown field"))
+		(last.Runs() || finding.SaysUnknownField.In(last.Message))
 }
 
 func tooOldToReplace(v *live.View) error {

@@ -17,7 +17,6 @@ import (
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 
 	"github.com/function-chroma/function-chroma/internal/finding"
-	"github.com/function-chroma/function-chroma/plugin/cmd/explain"
 	"github.com/function-chroma/function-chroma/plugin/cmd/root"
 	"github.com/function-chroma/function-chroma/test/support/permission"
 )
@@ -218,10 +217,11 @@ What the reasons of conditions and events mean, and how to fix them. ` + "`kubec
 		{"ValdOperatorRelease", finding.Vald()},
 		{"CompositeResourceDefinition", finding.Definition()},
 		{"Crossplane, in `kubectl chroma status`", finding.Crossplane()},
+		{"Files, in `kubectl chroma lint`", finding.Lint()},
 	} {
 		fmt.Fprintf(&out, "\n## %s\n", group.about)
 		for _, entry := range group.entries {
-			out.WriteString(reasonSection(explain.InGeneral(entry)))
+			out.WriteString(reasonSection(entry.InGeneral()))
 		}
 	}
 	return out.String()

@@ -36,14 +36,14 @@ func TestFilesOfUsers(t *testing.T) {
 		code           exit.Code
 		want           []string
 	}{
-		{command: "lint -f utf16-two.yaml", code: exit.Refused, want: []string{"Chroma default/two: spec.storage.size", "10GB"}},
+		{command: "lint -f utf16-two.yaml", code: exit.Refused, want: []string{"Chroma default/two: InvalidObject: spec.storage.size", "10GB"}},
 		{command: "lint -f utf16.yaml", want: []string{fine}},
 		{command: "lint -f utf16.json", want: []string{fine}},
 		{command: "lint -f get-with-status.yaml", want: []string{fine}},
 		{command: "lint -f hook-generatename.yaml", want: []string{fine}},
 		{command: "lint -f label-number.yaml -f namespace-number.yaml -f name-number.yaml -f annotation-true.yaml", code: exit.Refused, want: []string{
 			"metadata.labels[version]: must be a string, but YAML reads the value as a number" + quotes,
-			"Chroma 2024/demo: metadata.namespace: must be a string", "Chroma default/2024: metadata.name: must be a string",
+			"Chroma 2024/demo: InvalidObject: metadata.namespace: must be a string", "Chroma default/2024: InvalidObject: metadata.name: must be a string",
 			"allow-downgrade]: must be a string, but YAML reads the value as a boolean" + quotes,
 		}},
 		{command: "lint -f metadata-typo.yaml -f kind-lowercase-second.yaml -f group-typo-second.yaml -o json", code: exit.Refused, want: []string{
@@ -53,9 +53,9 @@ func TestFilesOfUsers(t *testing.T) {
 		{command: "lint -f input-claims.yaml -f distributed-with-resources.yaml -f vald-agent-pool-zero.yaml -f vald-index-replicas.yaml -o json", want: []string{
 			"claims is the old name of pvcs", "SingleNodeFields", "AgentPoolEmpty", "TooFewAgents", `"level": "warning"`,
 		}},
-		{command: "lint -f -", stdin: plain + plain, want: []string{"warning: standard input:6: kind: line 6 repeats this key of line 2"}},
+		{command: "lint -f -", stdin: plain + plain, want: []string{"warning: standard input:6: PartIgnored: kind: line 6 repeats this key of line 2"}},
 		{command: "lint -f -", stdin: strings.Replace(plain, "Chroma", "chroma", 1), code: exit.Refused, want: []string{"has no kind chroma"}},
-		{command: "lint -f -", stdin: plain + "---\napiVersion: v1\nkind: Secret\nmetadata: {name: a, namespace: b}\nstringData: {pin: 4711}\n", code: exit.Refused, want: []string{"Secret b/a: .stringData.pin: expected string" + quotes}},
+		{command: "lint -f -", stdin: plain + "---\napiVersion: v1\nkind: Secret\nmetadata: {name: a, namespace: b}\nstringData: {pin: 4711}\n", code: exit.Refused, want: []string{"Secret b/a: InvalidObject: .stringData.pin: expected string" + quotes}},
 		{command: "lint -f - -f ../render/inputs/composition-other.yaml", stdin: plain, want: []string{fine}},
 		{command: "lint -f - -f ../render/inputs/pvc.yaml", stdin: head + "spec: {image: 'docker.io/chromadb/chroma:1.5.8', storage: {size: 10Gi}}\n", code: exit.Refused, want: []string{"Downgrade"}},
 		{command: "lint -f ../3e111a46/ready.yaml", want: []string{fine}},

@@ -106,9 +106,12 @@ func TestFindingsHaveLines(t *testing.T) {
 		coreObject("Secret", "a", "stringData:\n  pin: 4711")
 	var got []string
 	for _, item := range lintItems(t, file, exit.Refused) {
-		got = append(got, fmt.Sprintf("%d %s%s", item.Line, item.Field, item.Reason))
+		got = append(got, fmt.Sprintf("%d %s %s", item.Line, item.Reason, item.Field))
 	}
-	want := []string{"6 spec.storage.size", "7 ImageNotAllowed", "11 metadata.lables", "13 spec.access.tokensSecret", "21 "}
+	want := []string{
+		"6 ImplausibleAmount spec.storage.size", "7 ImageNotAllowed ", "11 InvalidObject metadata.lables",
+		"13 InvalidObject spec.access.tokensSecret", "21 InvalidObject ",
+	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
 	}
@@ -170,7 +173,7 @@ func TestSettingsOfInstallation(t *testing.T) {
 
 func TestFolderOfExamplesIsValid(t *testing.T) {
 	skip.Slow(t)
-	if got := fixture.Run(t, nil, "", "lint", "-R", "../../../examples"); got.Code != exit.Fine || !strings.Contains(got.Out, "dashboard.json: skipped") {
+	if got := fixture.Run(t, nil, "", "lint", "-R", "../../../examples"); got.Code != exit.Fine || !strings.Contains(got.Out, "dashboard.json: PartIgnored: skipped") {
 		t.Errorf("want only warnings, got:\n%s", got)
 	}
 }

@@ -32,7 +32,7 @@ func TestLint(t *testing.T) {
 		not    string
 	}{
 		"Fine":            {reason: "Nothing is wrong.", file: head + "spec: {storage: {size: 1Gi}}\n", want: []string{"No problems found"}},
-		"Rule":            {reason: "A rule of the API is told with field and way out.", file: head + "spec: {image: 'docker.io/chromadb/chroma:latest', storage: {size: 1Gi}}\n", code: exit.Refused, want: []string{"error: standard input:4: Chroma default/demo: spec.image", "1.5.9"}},
+		"Rule":            {reason: "A rule of the API is told with field and way out.", file: head + "spec: {image: 'docker.io/chromadb/chroma:latest', storage: {size: 1Gi}}\n", code: exit.Refused, want: []string{"error: standard input:4: Chroma default/demo: InvalidObject: spec.image", "1.5.9"}},
 		"Unknown":         {reason: "An unknown field is an error.", file: head + "spec: {storag: {size: 1Gi}}\n", code: exit.Refused, want: []string{"spec.storag: unknown field. Did you mean storage?"}},
 		"Function":        {reason: "What only the function knows is an error with its reason.", file: head + "spec: {image: 'example.org/chroma:1.5.9', storage: {size: 1Gi}}\n", code: exit.Refused, want: []string{"ImageNotAllowed"}},
 		"Overlay":         {reason: "A field without effect is an error.", file: release + "gateway: {indexReplica: 2}, overlay: {agent: {minReplicas: 3}}}\n", code: exit.Refused, want: []string{"UnknownFields", "spec.vectorEngine.vald.overlay.agent"}},

@@ -167,7 +167,7 @@ func TestOneMistakeIsOneError(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			got := fixture.Run(t, nil, chromaHead+"spec: "+tc.spec+"\n", "render", "-f", "-")
-			want := "error: standard input:4: Chroma default/demo: " + tc.want + "\n"
+			want := "error: standard input:4: Chroma default/demo: InvalidObject: " + tc.want + "\n"
 			if diff := cmp.Diff(want, got.Err); got.Code != exit.Refused || diff != "" {
 				t.Errorf("exit code %d, -want, +got:\n%s", got.Code, diff)
 			}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/exit"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
-	"github.com/function-chroma/function-chroma/plugin/render"
+	"github.com/function-chroma/function-chroma/plugin/lint"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -116,11 +116,11 @@ func TestLintRepository(t *testing.T) {
 		"QuotaWithDefaults": {files: fileTree{
 			"a.yaml": demo + quota("limits.memory: 1Gi"), "b.yaml": coreObject("LimitRange", "a", "spec: {limits: [{type: Container, default: {memory: 1Gi}}]}"),
 		}},
-		"StorageQuota": {files: fileTree{"a.yaml": demo + chromaNamed("b", "") + quota("requests.storage: 1Gi")}, want: []string{"warning: default/b: spec.storage: ResourceQuota q"}},
+		"StorageQuota": {files: fileTree{"a.yaml": demo + chromaNamed("b", "") + quota("requests.storage: 1Gi")}, want: []string{"warning: default/b: QuotaTooSmall: spec.storage: ResourceQuota q"}},
 
 		"CompositionOfOtherObject": {
 			files:        fileTree{"a.yaml": chromaNamed("a", "product: chroma, crossplane: {compositionRef: {name: strict}}") + chromaNamed("b", image)},
-			compositions: compositionNamed("strict", chromas, "Chroma", strict), want: []string{"warning: default/b: spec.crossplane.compositionRef: Crossplane can choose"},
+			compositions: compositionNamed("strict", chromas, "Chroma", strict), want: []string{"warning: default/b: SettingsAssumed: spec.crossplane.compositionRef: Crossplane can choose"},
 		},
 		"CompositionOfPackage": {
 			files:        fileTree{"a.yaml": chromaNamed("a", image+"crossplane: {compositionRef: {name: chromas.chroma.chromadotnet.org}}")},
@@ -148,7 +148,7 @@ func TestLintRepository(t *testing.T) {
 		},
 		"ForeignFile": {
 			files: fileTree{"a.json": `{"spec": {}}`, "c.json": "{}", "b.yaml": chromaNamed("a", "typo: 1")}, code: exit.Error,
-			want: []string{"error: a.json:1: document 1", "warning: c.json: skipped", "error: spec.typo"},
+			want: []string{"error: a.json:1: FileUnreadable: document 1", "warning: c.json: PartIgnored: skipped", "error: spec.typo"},
 		},
 		"DocumentEnd":  {files: fileTree{"a.yaml": demo + "...\n# comment\n" + demo + "...\n" + head}, want: []string{"warning: after the ... in line 13", "warning: already has this object"}},
 		"Twice":        {files: fileTree{"a.yaml": demo, "b.yaml": demo}, want: []string{"warning: a.yaml already has this object"}},
@@ -160,7 +160,7 @@ func TestLintRepository(t *testing.T) {
 			files: fileTree{"a.yaml": demo + strings.TrimPrefix(coreObject("ConfigMap", "a", ""), "---\n")}, code: exit.Usage,
 			want: []string{"warning: apiVersion: line 6 repeats", "warning: kind: line 7 repeats", "warning: metadata: line 8 repeats"},
 		},
-		"ListWithoutItems": {files: fileTree{"a.yaml": demo + "---\napiVersion: v1\nkind: List\nitem: []\n"}, code: exit.Refused, want: []string{"error: List: items"}},
+		"ListWithoutItems": {files: fileTree{"a.yaml": demo + "---\napiVersion: v1\nkind: List\nitem: []\n"}, code: exit.Refused, want: []string{"error: List: InvalidObject: items"}},
 		"NoBreakSpace":     {files: fileTree{"a.yaml": demo + "\u00a0\u00a0hibernate: true\n"}, code: exit.Refused, want: []string{"error: no-break"}},
 	}
 	for name, tc := range cases {
@@ -176,7 +176,7 @@ func TestLintRepository(t *testing.T) {
 			}
 			var found []string
 			for i, item := range result.Items {
-				text := render.Text(item)
+				text := lint.Text(item)
 				if i < len(tc.want) {
 					if _, part, _ := strings.Cut(tc.want[i], ": "); strings.Contains(text, part) {
 						text = part

@@ -24,7 +24,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/exit"
-	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/live"
 	"github.com/function-chroma/function-chroma/plugin/replace"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
@@ -443,7 +443,7 @@ func TestReplaceClaimsNoDoubtfulLatest(t *testing.T) {
 	r := newReplacing(t, "backup")
 	r.fault = func(_ http.ResponseWriter, request *http.Request) bool {
 		if strings.HasSuffix(request.URL.Path, "/chromas/demo") && live.RestoreOf(r.demo()) != nil {
-			set("Chroma", "demo", "{status: {backup: {snapshot: cccc, message: "+report.MessageLatestAsks+"}}}")(r.Server)
+			set("Chroma", "demo", "{status: {backup: {snapshot: cccc, message: "+string(finding.SaysNotLatest)+"}}}")(r.Server)
 		}
 		return false
 	}

@@ -56,7 +56,8 @@ func TestLintValdValues(t *testing.T) {
 			}
 			var found []string
 			for _, item := range result.Items {
-				found = append(found, item.Level+" "+strings.TrimPrefix(item.Field, "spec.vectorEngine.vald.")+item.Reason)
+				at := strings.TrimPrefix(item.Field, "spec.vectorEngine.vald.")
+				found = append(found, item.Level+" "+at+strings.TrimPrefix(item.Reason, "UnusableValue"))
 			}
 			want := []any{tc.want, strings.HasPrefix(tc.want, "error")}
 			if diff := cmp.Diff(want, []any{strings.Join(found, ", "), got.Code == exit.Refused}); diff != "" {

@@ -157,9 +157,9 @@ func (o *options) findNamespace(ctx context.Context) error {
 	return errors.New(text)
 }
 
-func (o *options) print(of v1.Status) error {
+func (o *options) print(of status.Model) error {
 	if o.output != "" {
-		return terminal.Document(o.Streams.Out, o.output, of)
+		return terminal.Document(o.Streams.Out, o.output, of.Status)
 	}
 	_, err := io.WriteString(o.Streams.Out, o.Text(of))
 	return err

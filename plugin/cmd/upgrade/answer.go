@@ -13,6 +13,7 @@ import (
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/live"
+	"github.com/function-chroma/function-chroma/plugin/status"
 )
 
 // answer a question. The function decides: it gets the same objects with the change.
@@ -44,9 +45,7 @@ func answer(ctx context.Context, client *cluster.Client, v *live.View, q questio
 	if verdict.Finding().Reason == found.Reason {
 		fixes = verdict.Fixes()
 	}
-	for _, fix := range fixes {
-		out.NextSteps = append(out.NextSteps, v1.NextStep{Why: fix.Purpose, Command: fix.Line()})
-	}
+	out.NextSteps = status.StepsOf(fixes)
 	if out.Allowed && out.From != out.To && !q.isFile {
 		out.NextSteps = []v1.NextStep{toApply(v, out.To)}
 	}

@@ -120,9 +120,9 @@ func serves(v *live.View, image string) bool {
 		v.Chroma.Status.Image == admitted(v, image) && v.Chroma.Status.PodUID == string(v.Pod.GetUID())
 }
 
-// damage that the agent found in the data, if any. Without the log, nothing is lost yet.
+// damage that the agent found in the data, if any.
 func damage(v *live.View) (reason, message string) {
-	if intact := live.ConditionOf(v.XR, string(finding.DataIntact)); intact.Status == "False" && intact.Reason != string(finding.LogIncomplete) {
+	if intact := live.ConditionOf(v.XR, string(finding.DataIntact)); finding.DataIntact.Fails(intact.Status, finding.Reason(intact.Reason)) {
 		return intact.Reason, intact.Message
 	}
 	return "", ""

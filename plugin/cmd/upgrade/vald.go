@@ -12,6 +12,8 @@ import (
 	"github.com/function-chroma/function-chroma/internal/exit"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/factory"
+	"github.com/function-chroma/function-chroma/plugin/lint"
+	"github.com/function-chroma/function-chroma/plugin/manifest"
 	"github.com/function-chroma/function-chroma/plugin/render"
 	"github.com/function-chroma/function-chroma/plugin/terminal"
 )
@@ -38,16 +40,23 @@ func planVald(ctx context.Context, f factory.Factory, o valdOptions) (err error)
 			return withCluster(ctx, client, change, f.Now())
 		}
 	}
-	changes, err := render.ValdChanges(f, o.Files) //nolint:contextcheck // Validator.Validate is a released name without a context.
+	files, err := o.Files.Read()
 	if err != nil {
 		return err
 	}
+	if files.IsReal = !o.Offline; o.Offline {
+		files.AllowAnyNodes()
+	}
+	if err := lint.Validate(ctx, files, f.Streams.ErrOut); err != nil {
+		return err
+	}
+	changes := slices.DeleteFunc(slices.Clone(files.Composites), func(object manifest.Object) bool { return object.GetKind() != valdv1.Kind })
 	if len(changes) == 0 {
 		return exit.Errorf(exit.Usage, "the files contain no ValdOperatorRelease. For a Chroma: kubectl chroma upgrade check -f FILE")
 	}
 	list := v1.ChangePlanList{Header: v1.HeaderOf(v1.KindChangePlanList)}
 	for _, change := range changes {
-		plan, err := compare(change)
+		plan, err := compare(files.ChangeTo(change))
 		if err = cmp.Or(err, ctx.Err()); err != nil {
 			return err
 		}

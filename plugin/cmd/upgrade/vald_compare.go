@@ -65,7 +65,7 @@ func withPrevious(change render.ValdChange) (v1.ChangePlan, error) {
 		return out, err
 	})
 	plan.Notes = append(plan.Notes, effect.Warnings...)
-	if !change.HasPrevious() {
+	if change.Previous() == nil {
 		plan.Notes = append(plan.Notes, render.NoPrevious)
 	}
 	if plan.Verdict == v1.VerdictHeld {

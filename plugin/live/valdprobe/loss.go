@@ -63,9 +63,9 @@ func (p Past) lostIndex(agents []Agent) finding.Finding {
 	}
 	facts := finding.Facts{"name": p.Name}
 	if open := p.openLoss(); open != nil {
-		facts["larger"], facts["unconfirmed"] = shortID(open.Snapshot), shortID(open.Snapshot)
+		facts["larger"] = shortID(open.Snapshot)
 		causes = slices.Insert(causes, 0, open.Agent+" lacks the vectors that it had at the backup "+shortID(open.Snapshot))
-		return finding.Finding{Reason: finding.AgentLostIndex, Facts: facts, Detail: finding.Few(causes)}
+		return finding.Finding{Reason: finding.AgentLostIndex, Facts: facts, Detail: finding.Few(causes)}.In(finding.LossUnconfirmed)
 	}
 	if len(causes) == 0 {
 		return finding.Finding{}
@@ -75,13 +75,13 @@ func (p Past) lostIndex(agents []Agent) finding.Finding {
 	// A user has preferred another backup to the last one.
 	case last != nil && restored != nil && restored.Phase == chroma.RestoreSucceeded &&
 		restored.Snapshot != last.Snapshot && restored.Time.After(last.Time.Time):
-		facts["vald-with-backups"] = p.Name
+		facts.Set(finding.BackupFits, true)
 	case last != nil && last.Time.Time.Before(slices.MinFunc(starts, time.Time.Compare)):
 		facts["larger"] = shortID(last.Snapshot)
 	case last != nil && last.Loss != nil:
 		facts["larger"] = shortID(last.Loss.Snapshot)
 	case last != nil:
-		facts["vald-with-backups"] = p.Name
+		facts.Set(finding.BackupFits, true)
 	// Another restore can have been from another repository.
 	case restored != nil && restored.ID == chroma.RestoreOnCreate && restored.Snapshot != "":
 		facts["larger"] = shortID(restored.Snapshot)

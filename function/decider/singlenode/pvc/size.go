@@ -36,9 +36,7 @@ func (v Volume) PlanSize(found *storagev1.StorageClass, answered bool, retry chr
 	plan := SizePlan{Send: have}
 	hold := func(why finding.Reason) SizePlan {
 		facts := finding.Facts{"size": have.String(), "wanted-size": desired.String()}
-		if NeverBound(v.in.Observed) {
-			facts["unbound-pvc"] = v.in.Observed.GetName()
-		}
+		facts.Set(finding.UnboundPVC, NeverBound(v.in.Observed))
 		plan.Held = finding.New(why, facts)
 		return plan
 	}

@@ -173,22 +173,18 @@ func (v Volume) Obstacle() finding.Finding {
 		}
 		return finding.New(finding.PVCTerminating, nil)
 	case Taken:
-		fix := "free-pvc"
+		taken := finding.FreePVC
 		if len(v.in.Observed.GetOwnerReferences()) > 0 {
-			fix = "owned-pvc"
+			taken = finding.OwnedPVC
 		}
-		name := v.in.Observed.GetName()
-		return finding.New(finding.NameConflict, finding.Facts{fix: name}).On(kind, name)
+		return finding.New(finding.NameConflict, nil).On(kind, v.in.Observed.GetName()).In(taken)
 	case Lost, Usable:
 	}
-	fact := "missing-pvc"
+	lost := finding.New(finding.PVCLost, finding.Facts{"uid": string(v.UID)})
 	if v.in.Observed != nil {
-		fact = "found-pvc"
+		return lost.In(finding.FoundPVC)
 	}
-	return finding.New(
-		finding.PVCLost,
-		finding.Facts{"uid": string(v.UID), fact: chroma.PVCName(v.in.Desired.Chroma)},
-	)
+	return lost.In(finding.MissingPVC)
 }
 
 // NeverBound says whether a PVC never had a volume, so that it never held data. The phase Lost comes after Bound.

@@ -19,8 +19,6 @@ import (
 
 // An Input has all that the decisions about versions read.
 type Input struct {
-	// Name is that of the Chroma, for messages.
-	Name     string
 	Settings settings.Images
 	// Spec is that of the next Pod. It can be the last spec that was ready, while UserImage is always spec.image.
 	Spec      Spec

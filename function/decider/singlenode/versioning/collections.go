@@ -41,10 +41,9 @@ func (j imageJudge) unlessAgentRefused(c Candidate) Candidate {
 	if j.refused.Attempts == 0 || j.refused.Refused != c.Image || !c.Allowed() {
 		return c
 	}
-	facts := finding.Facts{"version": c.Release.Version.Title(), "retry": j.name}
-	if j.readyImage == "" { // The data comes from a backup or a clone.
-		facts["retry"], facts["no-server"] = "", j.name
-	}
+	facts := finding.Facts{"version": c.Release.Version.Title()}
+	facts.Set(finding.CanRetry, j.readyImage != "")
+	facts.Set(finding.NeverServed, j.readyImage == "") // The data comes from a backup or a clone.
 	found := finding.Finding{Reason: finding.SettingsOutsideLimits, Detail: j.refused.Message, Facts: facts}
 	if version := c.Release.Version; version.Known() && len(version.Format().Limits) == 0 {
 		found.Reason = finding.SparseWritesUnfinished

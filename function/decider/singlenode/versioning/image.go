@@ -28,8 +28,6 @@ func (c Candidate) Allowed() bool { return c.Verdict.Allowed }
 
 // An imageJudge says which images may open the data that a version record describes.
 type imageJudge struct {
-	// name is that of the Chroma, for messages.
-	name     string
 	settings settings.Images
 	// image, product and allowances are those of the Spec.
 	image      string
@@ -46,8 +44,8 @@ type imageJudge struct {
 
 func (in Input) imageJudge(readiness ledger.Readiness) imageJudge {
 	return imageJudge{
-		name: in.Name, settings: in.Settings,
-		image: in.Spec.Image, product: in.Spec.Product, allowances: in.Spec.Allowances,
+		settings: in.Settings,
+		image:    in.Spec.Image, product: in.Spec.Product, allowances: in.Spec.Allowances,
 		keptDefault: in.Remembered.DefaultImage, readyImage: in.Remembered.ReadyImage, readiness: readiness,
 		refused: in.refusalOfImage(), restores: in.Restores, hasVolume: in.HasVolume,
 	}

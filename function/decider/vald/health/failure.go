@@ -74,7 +74,7 @@ func Cause(pod *corev1.Pod, missing Missing) finding.Finding {
 		found.Facts["crashed-container"] = seen.Facts["container"]
 	}
 	if spreadOverClosedNode.MatchString(seen.Detail) {
-		found.Facts["spread-pod"] = pod.Name
+		found.Facts.Set(finding.SpreadOverLostNode, true)
 	}
 	return found
 }

@@ -7,6 +7,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/function-chroma/function-chroma/function/decider/vald/values"
+	"github.com/function-chroma/function-chroma/function/shared/protocol"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
@@ -65,12 +66,7 @@ func Count(pods []corev1.Pod, of values.Workload) Pods {
 }
 
 func isReady(pod *corev1.Pod) bool {
-	for _, condition := range pod.Status.Conditions {
-		if condition.Type == corev1.PodReady {
-			return condition.Status == corev1.ConditionTrue
-		}
-	}
-	return false
+	return protocol.PodCondition(pod, corev1.PodReady).Status == corev1.ConditionTrue
 }
 
 // An Observation is what the function sees of one Vald.

@@ -42,7 +42,7 @@ func (w world) rival(wishes []wish, name string, reported report) finding.Facts 
 	}
 	for _, resource := range w.observed {
 		if vald.ReleaseName(w.vor.GetNamespace(), deliveryOf(resource).Cluster) == name {
-			return finding.Facts{"switching-vald": w.vor.GetName()}
+			return finding.Finding{}.In(finding.OldValdInNamespace).Facts
 		}
 	}
 	unseen := w.Settings.Vald.DeliverObjects || strings.Contains(reported.message, `release-namespace" must equal`)

@@ -129,7 +129,7 @@ func heldFinding(wishes []wish) finding.Finding {
 func (w world) upgradeBlocked(wishes []wish) []reconcile.Condition {
 	if held := heldFinding(wishes); !held.None() {
 		if w.wantsBackups() && !slices.ContainsFunc(wishes, changesDimension) {
-			held = held.With(finding.Facts{"vald-with-backups": w.vor.GetName()})
+			held = held.In(finding.BackupFits)
 		}
 		return w.optional(finding.UpgradeBlocked, metav1.ConditionTrue, held)
 	}

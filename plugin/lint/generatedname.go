@@ -1,4 +1,4 @@
-package render
+package lint
 
 import (
 	"cmp"
@@ -11,6 +11,7 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
+	"github.com/function-chroma/function-chroma/plugin/render"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
@@ -18,15 +19,15 @@ const generatedNameRisk = "backups belong to a name, and this %s gets another na
 	"After a disaster, it would start empty. %s If it exists already, use its current name."
 
 // generatedName warns of a composite with backups whose name the API server or Crossplane generates.
-func generatedName(object manifest.Object) []manifest.Problem {
-	prefix := object.GetGenerateName()
+func generatedName(of subject) []manifest.Problem {
+	prefix := of.GetGenerateName()
 	// The output of crossplane render can have the name that Crossplane has derived from the UID of the parent.
-	isDerived := object.GetAnnotations()[annotationRole] != "" && strings.HasPrefix(object.GetName(), prefix)
-	if prefix == "" || !isDerived && !object.HasGeneratedName() || !namesBackups(object) ||
-		store.At[any](object.Unstructured, "spec", "backup") == nil {
+	isDerived := of.GetAnnotations()[render.AnnotationRole] != "" && strings.HasPrefix(of.GetName(), prefix)
+	if prefix == "" || !isDerived && !of.HasGeneratedName() || !namesBackups(of.Object) ||
+		store.At[any](of.Unstructured, "spec", "backup") == nil {
 		return nil
 	}
-	message := fmt.Sprintf(generatedNameRisk, object.GetKind(), "Set metadata.name instead.")
+	message := fmt.Sprintf(generatedNameRisk, of.GetKind(), "Set metadata.name instead.")
 	return []manifest.Problem{{Field: "metadata.generateName", Warning: true, Message: message}}
 }
 
@@ -55,11 +56,11 @@ type templatePatch struct {
 }
 
 // generatedNamesIn warns of each composite with backups that a Composition composes without a name.
-func generatedNamesIn(object manifest.Object) (problems []manifest.Problem) {
-	if object.GetKind() != kindComposition {
+func generatedNamesIn(of subject) (problems []manifest.Problem) {
+	if of.GetKind() != render.KindComposition {
 		return nil
 	}
-	for i, step := range slices.Collect(store.Items(object.Unstructured, "spec", "pipeline")) {
+	for i, step := range slices.Collect(store.Items(of.Unstructured, "spec", "pipeline")) {
 		var all templates
 		input, _ := step["input"].(map[string]any)
 		if runtime.DefaultUnstructuredConverter.FromUnstructured(input, &all) != nil {

@@ -1,4 +1,4 @@
-package render
+package lint
 
 import (
 	"fmt"
@@ -46,15 +46,15 @@ func formOf(key string) valueForm {
 	return valueForm{}
 }
 
-// problemsOfAnnotations are those of our group with a name or a value that the function never reads,
+// doubtfulAnnotations are those of our group with a name or a value that the function never reads,
 // and permissions without an end. A ValdOperatorRelease shares only the annotation restore.
-func problemsOfAnnotations(object manifest.Object) []manifest.Problem {
-	isChroma := object.GroupVersionKind().Group == chroma.Group
-	if !isChroma && object.GroupVersionKind() != valdv1.GroupVersionKind() {
+func doubtfulAnnotations(of subject) []manifest.Problem {
+	isChroma := of.GroupVersionKind().Group == chroma.Group
+	if !isChroma && of.GroupVersionKind() != valdv1.GroupVersionKind() {
 		return nil
 	}
 	var out []manifest.Problem
-	annotations := object.GetAnnotations()
+	annotations := of.GetAnnotations()
 	for _, key := range slices.Sorted(maps.Keys(annotations)) {
 		var message string
 		switch form, value := formOf(key), annotations[key]; {

@@ -1,8 +1,7 @@
-package render
+package lint
 
 import (
 	"fmt"
-	"slices"
 	"time"
 	_ "time/tzdata" // Windows and small images have no time zones.
 
@@ -23,22 +22,22 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
-// problemsOfComposed are values that the API server accepts in a composite, but refuses in an object that it composes. The
+// refusedInComposed are values that the API server accepts in a composite, but refuses in an object that it composes. The
 // function learns of them only from the refusal, and keeps the server running.
-func problemsOfComposed(object manifest.Object) []manifest.Problem {
-	errs := invalidSchedule(object, "backup", "schedule")
-	zone := store.Text(object.Unstructured, "spec", "backup", "timeZone")
+func refusedInComposed(of subject) []manifest.Problem {
+	errs := invalidSchedule(of.Object, "backup", "schedule")
+	zone := store.Text(of.Unstructured, "spec", "backup", "timeZone")
 	if _, err := time.LoadLocation(zone); err != nil {
 		errs = append(errs, field.Invalid(field.NewPath("spec", "backup", "timeZone"), zone, "unknown time zone: use a name like Europe/Rome"))
 	}
 	for _, part := range []string{"backup", "gateway"} {
-		resources := as[chroma.Resources](store.At[map[string]any](object.Unstructured, "spec", part, "resources"))
+		resources := as[chroma.Resources](store.At[map[string]any](of.Unstructured, "spec", part, "resources"))
 		errs = append(errs, admission.ValidateResources(resources, field.NewPath("spec", part, "resources"))...)
 	}
-	errs = append(errs, oversizedAnnotations(object)...)
+	errs = append(errs, oversizedAnnotations(of.Object)...)
 	var ambiguous []manifest.Problem
 	index := 0
-	for item := range store.Items(object.Unstructured, "spec", "access", "allowFrom") {
+	for item := range store.Items(of.Unstructured, "spec", "access", "allowFrom") {
 		peer, path := as[networkingv1.NetworkPolicyPeer](item), field.NewPath("spec", "access", "allowFrom").Index(index)
 		errs = append(errs, invalidPeer(peer, path)...)
 		ambiguous = append(ambiguous, ambiguousRanges(peer.IPBlock, path.Child("ipBlock"))...)
@@ -47,22 +46,17 @@ func problemsOfComposed(object manifest.Object) []manifest.Problem {
 	problems := append(problemsOf(errs), ambiguous...)
 	// Vald has these CronJobs only without its index manager, and an overlay can replace their schedules.
 	for _, name := range []string{"indexSchedule", "saveSchedule"} {
-		for _, problem := range problemsOf(invalidSchedule(object, "vectorEngine", "vald", "indexer", name)) {
+		for _, problem := range problemsOf(invalidSchedule(of.Object, "vectorEngine", "vald", "indexer", name)) {
 			problem.Warning = true
 			problems = append(problems, problem)
 		}
 	}
-	amounts := implausibleAmounts(object.Object["spec"], "spec")
-	for _, small := range smallGateway(object) {
-		// One warning for a field is enough.
-		amounts = append(slices.DeleteFunc(amounts, func(p manifest.Problem) bool { return p.Field == small.Field }), small)
-	}
-	return append(problems, amounts...)
+	return problems
 }
 
 // smallGateway can be killed while it holds requests, which then fail.
-func smallGateway(object manifest.Object) []manifest.Problem {
-	resources := as[chroma.Resources](store.At[map[string]any](object.Unstructured, "spec", "gateway", "resources"))
+func smallGateway(of subject) []manifest.Problem {
+	resources := as[chroma.Resources](store.At[map[string]any](of.Unstructured, "spec", "gateway", "resources"))
 	if limit := resources.Limits.Memory(); limit.Sign() <= 0 || limit.Cmp(resource.MustParse(gateway.Memory)) >= 0 {
 		return nil
 	}

@@ -1,7 +1,6 @@
-package render
+package lint
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"regexp"
@@ -15,57 +14,38 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/apis/definition"
 	"github.com/function-chroma/function-chroma/apis/definition/validation"
-	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
+	"github.com/function-chroma/function-chroma/plugin/render"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
 // maxObjectBytes is the largest request that etcd accepts by default.
 const maxObjectBytes = 3 << 19
 
-// problems that kubectl or the API server would have with an object.
-func (s *scene) problems(object manifest.Object) ([]v1.Finding, error) {
-	problems := object.Problems()
+// refusedByAPIServer returns the problems that kubectl or the API server would have with an object.
+func refusedByAPIServer(of subject) []manifest.Problem {
+	problems := of.Problems()
 	switch {
 	case slices.ContainsFunc(problems, func(p manifest.Problem) bool { return !p.Warning && !p.Unknown }):
-		// The other checks cannot read the object.
-	case object.Composite():
-		more, err := s.problemsOfComposite(object)
+		// The schema cannot read the object.
+	case of.Composite():
+		more, err := problemsOfComposite(of.Object, of.cluster.Definition(of.Object))
 		if err != nil {
-			return nil, fmt.Errorf("%s: %w", object, err)
+			more = []manifest.Problem{{Message: "cannot check the object: " + err.Error()}}
 		}
-		if problems = append(problems, more...); len(more) == 0 {
-			problems = slices.Concat(problems, problemsOfComposed(object), exposed(object), emptyProtections(object),
-				generatedName(object), problemsOfAnnotations(object), s.countStorage(object))
-		}
-		if _, warning := s.compositionOf(object); warning != nil && !s.hasCluster {
-			problems = append(problems, *warning)
-		}
+		return append(problems, more...)
 	case len(problems) == 0:
-		if problems = problemsOfOther(object); len(problems) == 0 {
-			problems = s.problemsOfLimitedTokens(object)
-		}
+		return problemsOfOther(of.Object)
 	}
-	return findingsOf(object, problems), nil
+	return problems
 }
 
-func findingsOf(object manifest.Object, problems []manifest.Problem) []v1.Finding {
-	var out []v1.Finding
-	for _, problem := range problems {
-		level := v1.LevelError
-		if problem.Warning {
-			level = v1.LevelWarning
-		}
-		out = append(out, v1.Finding{
-			Source: object.Source, Line: object.Line(cmp.Or(problem.Field, fieldAtFault("", problem.Message))), Object: object.Title(),
-			Field: problem.Field, Message: manifest.MaskCredentials(problem.Message), Level: level,
-		})
+func unclearComposition(of subject) []manifest.Problem {
+	if !of.Composite() || of.cluster.IsReal {
+		return nil
 	}
-	return out
-}
-
-func hasErrors(findings []v1.Finding) bool {
-	return slices.ContainsFunc(findings, func(f v1.Finding) bool { return f.Level == v1.LevelError })
+	_, doubts := of.cluster.CompositionOf(of.Object)
+	return doubts
 }
 
 // validators compile the rules of their kind once in a process.
@@ -78,7 +58,7 @@ var validators = func() map[definition.Kind]func() (*validation.Validator, error
 }()
 
 // problemsOfComposite by the API server's own code.
-func (s *scene) problemsOfComposite(object manifest.Object) ([]manifest.Problem, error) {
+func problemsOfComposite(object manifest.Object, kind definition.Kind) ([]manifest.Problem, error) {
 	if of := object.GroupVersionKind(); of.Version != chroma.Version && of.Group == chroma.Group {
 		return []manifest.Problem{{Field: "apiVersion", Message: fmt.Sprintf("%s is not served: use %s", object.GetAPIVersion(), chroma.GroupVersion())}}, nil
 	}
@@ -89,7 +69,6 @@ func (s *scene) problemsOfComposite(object manifest.Object) ([]manifest.Problem,
 	if len(text) > maxObjectBytes {
 		return []manifest.Problem{{Message: "the object is larger than 1.5 MiB, which etcd does not store: remove the largest values"}}, nil
 	}
-	kind := s.definition(object)
 	validator, err := validators[kind]()
 	if err != nil {
 		return nil, err
@@ -98,18 +77,18 @@ func (s *scene) problemsOfComposite(object manifest.Object) ([]manifest.Problem,
 	if err != nil {
 		return nil, err
 	}
-	if len(unknown) > 0 && s.fields[kind] == nil {
+	var out []manifest.Problem
+	if len(unknown) > 0 {
 		crd, err := definition.CustomResourceDefinition(kind)
 		if err != nil {
 			return nil, err
 		}
-		s.fields[kind] = manifest.FieldsOf(crd.Spec.Versions[0].Schema.OpenAPIV3Schema)
+		fields := manifest.FieldsOf(crd.Spec.Versions[0].Schema.OpenAPIV3Schema)
+		for _, field := range unknown {
+			out = append(out, fields.Unknown(field))
+		}
 	}
-	var out []manifest.Problem
-	for _, field := range unknown {
-		out = append(out, s.fields[kind].Unknown(field))
-	}
-	sent := asNew(object.Unstructured)
+	sent := render.AsNew(object.Unstructured)
 	if object.GetKind() == chroma.KindXChroma {
 		sent.SetNamespace("") // kubectl removes it from a cluster-scoped object.
 	}

@@ -1,4 +1,4 @@
-package render
+package lint
 
 import (
 	"strings"
@@ -7,6 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
+	"github.com/function-chroma/function-chroma/plugin/render"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -34,7 +35,7 @@ func TestLintWarnsOfGeneratedName(t *testing.T) {
 		"Generated":              {chromaOf("generateName: demo-", backup), inMetadata},
 		"WithoutBackups":         {chromaOf("generateName: demo-", ""), nil},
 		"NameWins":               {chromaOf(exported, backup), nil},
-		"Rendered":               {chromaOf(exported+", annotations: {"+annotationRole+": a}", backup), inMetadata},
+		"Rendered":               {chromaOf(exported+", annotations: {"+render.AnnotationRole+": a}", backup), inMetadata},
 		"Composed":               {composing(unnamed, ""), inBase},
 		"ComposedVald":           {composing(valdBase, ""), inBase},
 		"ComposedWithoutBackups": {composing(chromaOf("", ""), ""), nil},

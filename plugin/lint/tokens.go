@@ -1,4 +1,4 @@
-package render
+package lint
 
 import (
 	"maps"
@@ -23,9 +23,9 @@ const (
 	forLimitedTokens
 )
 
-func (s *scene) useOf(secret manifest.Object) secretUse {
+func useOf(secret subject) secretUse {
 	use := notForTokens
-	for _, of := range s.composites {
+	for _, of := range secret.cluster.Composites {
 		if of.GroupVersionKind().Group != chroma.Group || of.GetNamespace() != secret.GetNamespace() {
 			continue
 		}
@@ -45,12 +45,12 @@ func (s *scene) useOf(secret manifest.Object) secretUse {
 const keptAfterRemoval = "a client that you remove from stringData keeps its access, because kubectl and Argo CD " +
 	"leave its key in the Secret. Use data, with values in base64"
 
-// problemsOfLimitedTokens in a Secret that a Chroma of the files uses for tokens. They never show a value.
-func (s *scene) problemsOfLimitedTokens(object manifest.Object) []manifest.Problem {
-	if object.GetAPIVersion()+" "+object.GetKind() != "v1 Secret" || object.GetName() == "" {
+// ineffectiveTokens in a Secret that a Chroma of the files uses for tokens. They never show a value.
+func ineffectiveTokens(of subject) []manifest.Problem {
+	if of.GetAPIVersion()+" "+of.GetKind() != "v1 Secret" || of.GetName() == "" {
 		return nil
 	}
-	use := s.useOf(object)
+	use := useOf(of)
 	switch use {
 	case notForTokens:
 		return nil
@@ -59,7 +59,7 @@ func (s *scene) problemsOfLimitedTokens(object manifest.Object) []manifest.Probl
 	case forWholeServer, forLimitedTokens:
 	}
 	limited := use == forLimitedTokens
-	secret, data := as[corev1.Secret](object.Object), map[string][]byte{}
+	secret, data := as[corev1.Secret](of.Unstructured.Object), map[string][]byte{}
 	maps.Copy(data, secret.Data)
 	for key, value := range secret.StringData {
 		data[key] = []byte(value)

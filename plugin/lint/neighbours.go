@@ -1,8 +1,10 @@
-package render
+package lint
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
+	"path/filepath"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -16,8 +18,8 @@ import (
 	"github.com/function-chroma/function-chroma/function/shared/admission"
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
 	"github.com/function-chroma/function-chroma/internal/finding"
-	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
+	"github.com/function-chroma/function-chroma/plugin/render"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
@@ -27,6 +29,8 @@ type neighbours struct {
 	areas map[scope]*area
 	// charts have the names of the objects of a distributed Chroma, by version.
 	charts map[string][]finding.Object
+	// sources of the composites so far, by folder and key.
+	sources map[[2]any]string
 }
 
 // A scope is a namespace in one file. Without a source, it is the namespace in all files.
@@ -41,11 +45,12 @@ type area struct {
 	owners      map[store.Key]string
 	distributed string
 	composites  map[string]bool
+	storage     corev1.ResourceList
 }
 
-func newNeighbours(s *scene) neighbours {
-	n := neighbours{areas: map[scope]*area{}, charts: map[string][]finding.Object{}}
-	for namespace, all := range s.byNamespace {
+func newNeighbours(s *render.Cluster) neighbours {
+	n := neighbours{areas: map[scope]*area{}, charts: map[string][]finding.Object{}, sources: map[[2]any]string{}}
+	for namespace, all := range s.ByNamespace {
 		for _, o := range all {
 			n.area(scope{o.Source, namespace}).add(o)
 			n.area(scope{"", namespace}).add(o)
@@ -62,7 +67,7 @@ func (n neighbours) area(of scope) *area {
 }
 
 func (a *area) add(o manifest.Object) {
-	a.others[finding.Object{Kind: o.GetKind(), Name: o.GetName()}] = o.GetLabels()[chroma.LabelChroma] == "" && o.GetAnnotations()[annotationRole] == ""
+	a.others[finding.Object{Kind: o.GetKind(), Name: o.GetName()}] = o.GetLabels()[chroma.LabelChroma] == "" && o.GetAnnotations()[render.AnnotationRole] == ""
 	switch o.GetAPIVersion() + " " + o.GetKind() {
 	case "v1 LimitRange":
 		a.rules.Limits = append(a.rules.Limits, as[corev1.LimitRange](o.Object))
@@ -74,26 +79,39 @@ func (a *area) add(o manifest.Object) {
 	}
 }
 
-// admit a composite that the function accepts. It then counts for the later ones.
-func (n neighbours) admit(object manifest.Object, expected prediction) []v1.Finding {
-	namespace := namespaceOf(object.Unstructured)
-	names := n.namesToCheck(object, expected)
-	inFile := n.area(scope{object.Source, namespace}).admit(object, names, expected.composed)
-	inAll := n.area(scope{"", namespace}).admit(object, names, expected.composed)
+// duplicate warns of a composite that one folder has twice. Other folders can be for other clusters.
+func duplicate(of subject) []manifest.Problem {
+	place := [2]any{filepath.Dir(of.Source), store.KeyOf(of.Unstructured)}
+	first := of.before.sources[place]
+	of.before.sources[place] = cmp.Or(first, of.Source)
+	isNamed := of.GetName() != "" && of.GetGenerateName() == ""
+	if first == "" || !isNamed || !slices.ContainsFunc(of.cluster.Composites, func(o manifest.Object) bool { return o.Unstructured == of.Unstructured }) {
+		return nil
+	}
+	message := first + " already has this object, and kubectl applies one over the other. Remove or rename one of them."
+	return []manifest.Problem{{Field: "metadata.name", Message: message, Warning: true}}
+}
+
+// conflicts of a composite that the function accepts. It then counts for the later ones.
+func conflicts(of subject) []manifest.Problem {
+	n, object, expected := of.before, of.Object, of.expected
+	namespace, names := render.NamespaceOf(object.Unstructured), n.namesToCheck(object, expected)
+	inFile := n.area(scope{object.Source, namespace}).admit(object, names, expected.Composed)
+	inAll := n.area(scope{"", namespace}).admit(object, names, expected.Composed)
 	// A LimitRange of another file can give the Pod what a quota requires, and a Pod that runs already stays.
 	if inFile.Reason == finding.PodRefused && (inAll.None() || object.GetUID() != "") {
 		inFile = finding.Finding{}
 	}
 	switch {
 	case !inFile.None():
-		return []v1.Finding{findingFor(object, v1.LevelError, inFile)}
+		return []manifest.Problem{{Reason: inFile.Reason, Message: inFile.Text()}}
 	case !inAll.None():
-		return []v1.Finding{findingFor(object, v1.LevelWarning, inAll)}
+		return warn(inAll)
 	}
 	// The function can also object to what another composite has composed. The conditions of a simulation name no file.
-	for _, c := range expected.conditions {
+	for _, c := range expected.Conditions {
 		if c.Reason == finding.NameConflict {
-			return []v1.Finding{findingIn(object, v1.LevelWarning, c)}
+			return []manifest.Problem{{Message: render.MessageOf(c), Warning: true}}
 		}
 	}
 	return nil
@@ -101,9 +119,9 @@ func (n neighbours) admit(object manifest.Object, expected prediction) []v1.Find
 
 // namesToCheck are the names that the function has found taken, and all those of a distributed Chroma: the function asks for most of
 // them only after it has created the first objects.
-func (n neighbours) namesToCheck(object manifest.Object, expected prediction) []finding.Object {
+func (n neighbours) namesToCheck(object manifest.Object, expected render.Prediction) []finding.Object {
 	var names []finding.Object
-	for _, c := range expected.conditions {
+	for _, c := range expected.Conditions {
 		if c.Reason == finding.NameConflict {
 			names = append(names, c.Finding.Object)
 		}
@@ -180,10 +198,10 @@ func isDistributed(object manifest.Object) bool {
 	return store.Text(object.Unstructured, "spec", "mode") == string(chroma.ModeDistributed)
 }
 
-// countStorage of a valid composite, and warn if a quota has no room for its PVC. The simulated cluster has no quotas for storage.
-func (s *scene) countStorage(object manifest.Object) []manifest.Problem {
-	namespace := object.GetNamespace()
-	quotas := s.others.Find(reconcile.Requirement{APIVersion: "v1", Kind: "ResourceQuota", Namespace: namespace})
+// storageAboveQuota counts the PVC of a composite, and warns if a quota has no room for it. The simulated cluster has no quotas for storage.
+func storageAboveQuota(checked subject) []manifest.Problem {
+	object, namespace := checked.Object, checked.GetNamespace()
+	quotas := checked.cluster.Others.Find(reconcile.Requirement{APIVersion: "v1", Kind: "ResourceQuota", Namespace: namespace})
 	if len(quotas) == 0 || object.GetKind() != chroma.Kind || isDistributed(object) {
 		return nil
 	}
@@ -196,7 +214,8 @@ func (s *scene) countStorage(object manifest.Object) []manifest.Problem {
 		requested[corev1.ResourceName(prefix)+corev1.ResourceRequestsStorage] = *storage.Size
 		requested[corev1.ResourceName(prefix)+corev1.ResourcePersistentVolumeClaims] = *resource.NewQuantity(1, resource.DecimalSI)
 	}
-	total := quota.Add(s.storage[namespace], requested)
+	used := checked.before.area(scope{"", namespace})
+	total := quota.Add(used.storage, requested)
 	for _, of := range quotas {
 		hard := as[corev1.ResourceQuota](of.Object).Spec.Hard
 		for _, name := range slices.Sorted(maps.Keys(requested)) {
@@ -206,6 +225,6 @@ func (s *scene) countStorage(object manifest.Object) []manifest.Problem {
 			}
 		}
 	}
-	s.storage[namespace] = total
+	used.storage = total
 	return nil
 }

@@ -1,4 +1,4 @@
-package render
+package lint
 
 import (
 	"fmt"
@@ -12,6 +12,8 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 )
+
+const pvcUID = "3f1c9a52-7b0e-4d6a-9c11-5e2f8a7d4b60"
 
 func annotated(file, annotations string) string {
 	return strings.Replace(file, "{name: demo}", "{name: demo, annotations: {"+annotations+"}}", 1)
@@ -73,7 +75,7 @@ func TestLintKnowsDocumentedAnnotations(t *testing.T) {
 		t.Fatal("docs/reference/annotations.md has no annotations of a Chroma")
 	}
 	for _, key := range keys {
-		if problems := problemsOfAnnotations(sceneOf(t, annotated(chromaWith("hibernate: false"), key+": ''")).composites[0]); len(problems) > 0 {
+		if problems := lintOf(t, annotated(chromaWith("hibernate: false"), key+": ''")); len(problems) > 0 {
 			t.Errorf("add %s to UserAnnotations in apis/chroma/v1alpha1/metadata.go: %v", key, problems)
 		}
 	}

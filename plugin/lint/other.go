@@ -1,11 +1,10 @@
-package render
+package lint
 
 import (
 	"cmp"
 	"encoding/base64"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -15,18 +14,17 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/client-go/kubernetes/scheme"
 
+	"github.com/function-chroma/function-chroma/function/shared/admission"
 	"github.com/function-chroma/function-chroma/internal/quantity"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
+	"github.com/function-chroma/function-chroma/plugin/render"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
-
-// wrongValue is the end of an error about a type. It has the value, which can be a secret.
-var wrongValue = regexp.MustCompile(`(?m), got .*$`)
 
 // problemsOfOther objects. Those of Kubernetes' own kinds are also checked against their schemas.
 func problemsOfOther(object manifest.Object) []manifest.Problem {
 	if err := store.Check(object.Unstructured); err != nil {
-		text := strings.Join(strings.Fields(wrongValue.ReplaceAllString(err.Error(), "")), " ")
+		text := strings.Join(strings.Fields(manifest.WithoutValues(err)), " ")
 		if strings.HasSuffix(text, "expected string") {
 			text += ". Put the value in quotes."
 		}
@@ -61,9 +59,9 @@ func invalidNames(object manifest.Object) field.ErrorList {
 	default:
 		return nil
 	}
-	errs := invalidWhere(rule(object.GetName()), field.NewPath("metadata", "name"), object.GetName())
-	if namespace := namespaceFor(object, object.GetNamespace()); namespace != "" {
-		errs = append(errs, invalidWhere(validation.IsDNS1123Label(namespace), field.NewPath("metadata", "namespace"), namespace)...)
+	errs := admission.InvalidWhere(rule(object.GetName()), field.NewPath("metadata", "name"), object.GetName())
+	if namespace := render.NamespaceFor(object, object.GetNamespace()); namespace != "" {
+		errs = append(errs, admission.InvalidWhere(validation.IsDNS1123Label(namespace), field.NewPath("metadata", "namespace"), namespace)...)
 	}
 	return errs
 }
@@ -79,21 +77,13 @@ func problemsOfData(object manifest.Object) []manifest.Problem {
 		data := store.At[map[string]any](object.Unstructured, name)
 		for _, key := range slices.Sorted(maps.Keys(data)) {
 			path := field.NewPath(name).Key(key)
-			out = append(out, problemsOf(invalidWhere(validation.IsConfigMapKey(key), path, key))...)
+			out = append(out, problemsOf(admission.InvalidWhere(validation.IsConfigMapKey(key), path, key))...)
 			if text, isText := data[key].(string); isText && name == fields.encoded {
 				if _, err := base64.StdEncoding.DecodeString(text); err != nil {
 					out = append(out, manifest.Problem{Field: path.String(), Message: "the value is not base64. Encode it, or put plain text into " + fields.plain + "."})
 				}
 			}
 		}
-	}
-	return out
-}
-
-func invalidWhere(reasons []string, path *field.Path, value string) field.ErrorList {
-	var out field.ErrorList
-	for _, reason := range reasons {
-		out = append(out, field.Invalid(path, value, reason))
 	}
 	return out
 }

@@ -1,0 +1,58 @@
+package finding
+
+// A Case is a circumstance that decides whether a fix applies. It is a fact without a value: see Facts.Set.
+type Case string
+
+// Cases of backups and restores.
+const (
+	HasRepository       Case = "has-repository"    // spec.backup is set.
+	HasBackup           Case = "has-backup"        // The status has a complete backup.
+	BackupFits          Case = "backup-fits"       // The backups of a Vald fit its index.
+	BackupOfFiles       Case = "backup-of-files"   // The backup before a loss has the files of a volume.
+	BackupOfRecords     Case = "backup-of-records" // It was read through the API.
+	BackupRuns          Case = "backup-runs"
+	LossUnconfirmed     Case = "loss-unconfirmed"
+	DamagedCopy         Case = "damaged-copy"
+	RestartCompletesLog Case = "restart-completes-log"
+	AwaitsRestore       Case = "awaits-restore"     // The volume is empty, and no server starts on it.
+	EmptyWithBackups    Case = "empty-with-backups" // A server has started on it.
+	EmptyWithoutBackups Case = "empty-without-backups"
+)
+
+// Cases of the PVC.
+const (
+	FoundPVC       Case = "found-pvc" // Another PVC has the name of the lost one.
+	MissingPVC     Case = "missing-pvc"
+	OwnedPVC       Case = "owned-pvc" // The PVC that has taken the name has an owner.
+	FreePVC        Case = "free-pvc"
+	UnboundPVC     Case = "unbound-pvc"     // It has never had a volume.
+	ReplacingPVC   Case = "replacing-pvc"   // It is the new one of restore --replace.
+	ReplaceablePVC Case = "replaceable-pvc" // Its disk may be lost, and a backup could replace it.
+)
+
+// Cases of the spec, the server and the installation.
+const (
+	HasTokens          Case = "has-tokens"
+	LacksTokens        Case = "tokens-secret" // The fact is the name of the missing Secret.
+	InvalidName        Case = "invalid-name"
+	LogNotKept         Case = "log-not-kept"
+	NoProfile          Case = "no-profile"
+	ServerKept         Case = "server-kept" // The function does not restart a stalled server.
+	CanRetry           Case = "can-retry"   // A restart tries the refused spec again.
+	NeverServed        Case = "never-served"
+	AgentOff           Case = "agent-off"
+	NoAgentImage       Case = "no-agent-image"
+	OldValdInNamespace Case = "old-vald-in-namespace"
+	SpreadOverLostNode Case = "spread-over-lost-node"
+)
+
+// Set whether a case holds. With does not overrule either answer.
+func (f Facts) Set(c Case, holds bool) {
+	f[string(c)] = map[bool]string{true: "true"}[holds]
+}
+
+// In returns the finding in a case, unless it already says whether the case holds.
+func (f Finding) In(c Case) Finding { return f.With(Facts{string(c): "true"}) }
+
+// NotIn is the opposite of In.
+func (f Finding) NotIn(c Case) Finding { return f.With(Facts{string(c): ""}) }

@@ -1,0 +1,72 @@
+package lint
+
+import (
+	"cmp"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	vald "github.com/function-chroma/function-chroma/apis/vald/v1"
+	"github.com/function-chroma/function-chroma/function/shared/reconcile"
+	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/internal/image"
+	"github.com/function-chroma/function-chroma/plugin/lint/nodeloss"
+	"github.com/function-chroma/function-chroma/plugin/manifest"
+	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+)
+
+// exposed warns of a Service that can be reached from outside the cluster, if clients need no token.
+func exposed(of subject) []manifest.Problem {
+	kind := corev1.ServiceType(store.Text(of.Unstructured, "spec", "service", "type"))
+	if kind != corev1.ServiceTypeLoadBalancer && kind != corev1.ServiceTypeNodePort || store.At[any](of.Unstructured, "spec", "access") != nil {
+		return nil
+	}
+	return []manifest.Problem{{Field: "spec.service.type", Warning: true, Message: "everyone who reaches this " + string(kind) +
+		" can read and delete the data. Set spec.access.tokensSecret, or use the type ClusterIP."}}
+}
+
+// emptyProtections warns of a key without a value. The API server drops it, so the Chroma lacks what its author has asked for.
+func emptyProtections(of subject) (problems []manifest.Problem) {
+	for _, field := range []string{"access", "backup", "gateway", "backup.continuous", "backup.restoreOnCreate"} {
+		path := strings.Split("spec."+field, ".")
+		if value, written, _ := unstructured.NestedFieldNoCopy(of.Unstructured.Object, path...); written && value == nil {
+			problems = append(problems, manifest.Problem{
+				Field: "spec." + field, Warning: true,
+				Message: "a key without a value has no effect. Add its value, or {} for the defaults of gateway and continuous.",
+			})
+		}
+	}
+	return problems
+}
+
+// fragileComponents warns of a distributed Chroma without a profile, and of each setting that ties one to a single Node.
+func fragileComponents(of subject) (problems []manifest.Problem) {
+	var typed chroma.Chroma
+	if !isDistributed(of.Object) || reconcile.Decode(of.Unstructured, &typed) != nil {
+		return nil
+	}
+	if store.Text(of.Unstructured, "spec", "distributed", "profile") == "" {
+		return warn(finding.Finding{Reason: finding.DeveloperSettings, Detail: "Set spec.distributed.profile: Production."})
+	}
+	for _, risk := range nodeloss.Findings(typed.Spec) {
+		problems = append(problems, warn(risk)...)
+	}
+	return problems
+}
+
+// unprotectedImage warns of an image whose data the agent may not understand, and again if the file relies on backups.
+func unprotectedImage(of subject) []manifest.Problem {
+	spec := func(field string) string { return store.Text(of.Unstructured, "spec", field) }
+	with, err := of.cluster.Settings(of.Object)
+	if err != nil || isDistributed(of.Object) || of.GetKind() == vald.Kind {
+		return nil
+	}
+	release, _ := image.Resolve(cmp.Or(spec("image"), with.Images.Default), chroma.Product(spec("product")), with.Images.Allowed) // The function objects to it.
+	risk := release.Version.Unprotected()
+	if risk.None() || store.At[any](of.Unstructured, "spec", "backup") == nil {
+		return warn(risk)
+	}
+	return append(warn(risk), warn(finding.New(finding.BackupsAtRisk, risk.Facts))...)
+}
