@@ -2,16 +2,14 @@ package compatibility_test
 
 import (
 	"bytes"
-	"os"
 	"slices"
 	"strings"
 	"testing"
 	"text/template"
 
-	"github.com/google/go-cmp/cmp"
-
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
+	"github.com/function-chroma/function-chroma/test/support/golden"
 )
 
 // TestDocumentIsCurrent compares docs/reference/compatibility.md with the tables in the code. UPDATE=1 writes it.
@@ -35,19 +33,7 @@ func TestDocumentIsCurrent(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const path = "../../docs/reference/compatibility.md"
-	if os.Getenv("UPDATE") != "" {
-		if err := os.WriteFile(path, out.Bytes(), 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
-	got, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if diff := cmp.Diff(out.String(), string(got)); diff != "" {
-		t.Errorf("%s is out of date, UPDATE=1 writes it: -code, +file:\n%s", path, diff)
-	}
+	golden.CompareFile(t, "../../docs/reference/compatibility.md", out.String())
 }
 
 // compared returns what the trials compared, each once.

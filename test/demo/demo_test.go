@@ -1,14 +1,12 @@
 package main
 
 import (
-	"os"
 	"slices"
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
-
 	"github.com/function-chroma/function-chroma/plugin/terminal"
+	"github.com/function-chroma/function-chroma/test/support/golden"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -64,14 +62,6 @@ func TestDemo(t *testing.T) {
 	chosen := shown.of("chroma explain demo")
 	for name, width := range map[string]int{"docs/terminal.svg": 120, "docs/terminal-narrow.svg": 60} {
 		got := picture("kubectl chroma explains a refused downgrade and an index that was repaired after a power failure", chosen, width)
-		if os.Getenv("UPDATE") != "" {
-			if err := os.WriteFile(name, []byte(got), 0o600); err != nil {
-				t.Fatal(err)
-			}
-		}
-		want, err := os.ReadFile(name)
-		if diff := cmp.Diff(string(want), got); err != nil || diff != "" {
-			t.Errorf("%s: %v: -want, +got (UPDATE=1 writes it):\n%s", name, err, diff)
-		}
+		golden.CompareFile(t, name, got)
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/catalog"
 	"github.com/function-chroma/function-chroma/internal/transfer/archive"
 	"github.com/function-chroma/function-chroma/internal/transfer/chromaapi"
+	"github.com/function-chroma/function-chroma/test/support/golden"
 	"github.com/function-chroma/function-chroma/test/support/program"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
@@ -25,7 +26,7 @@ func TestRecordsRestoreWhole(t *testing.T) {
 	skip.Slow(t)
 	for version := 1; version <= archive.Version; version++ {
 		file := filepath.Join("testdata", "records-"+strconv.Itoa(version)+".tar.gz")
-		if _, err := os.Stat(file); errors.Is(err, fs.ErrNotExist) && version == archive.Version && os.Getenv("UPDATE") != "" {
+		if _, err := os.Stat(file); errors.Is(err, fs.ErrNotExist) && version == archive.Version && golden.Updating() {
 			recordRecords(t, file)
 		}
 		stored, then := data(t.TempDir()), answers{}

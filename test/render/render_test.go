@@ -19,10 +19,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/function-chroma/function-chroma/function/shared/workload"
+	"github.com/function-chroma/function-chroma/test/support/golden"
 )
-
-// updateVariable makes the tests write the golden files. `make render-test UPDATE=1` sets it.
-const updateVariable = "UPDATE"
 
 const (
 	examples = "../../examples"
@@ -58,7 +56,7 @@ func TestRenderExamples(t *testing.T) {
 			composition, definition := filepath.Join(folder, "composition.yaml"), filepath.Join(folder, "definition.yaml")
 
 			got := p.render(t, path, composition, "--xrd="+definition, "--include-function-results")
-			compare(t, filepath.Join("golden", filepath.Base(path)), got)
+			golden.CompareFile(t, filepath.Join("golden", filepath.Base(path)), string(got))
 
 			bare := p.render(t, path, composition, "--include-function-results")
 			if diff := cmp.Diff(decisions(t, got), decisions(t, bare)); diff != "" {
@@ -93,7 +91,7 @@ func TestRenderReconciliations(t *testing.T) {
 				"--xrd="+filepath.Join(folder, "definition.yaml"), "--include-function-results",
 				"--observed-resources="+filepath.Join(given, "observed.yaml"),
 				"--required-resources="+filepath.Join(given, "required.yaml"))
-			compare(t, filepath.Join("golden", filepath.Base(given)+".yaml"), got)
+			golden.CompareFile(t, filepath.Join("golden", filepath.Base(given)+".yaml"), string(got))
 		})
 	}
 }
@@ -199,26 +197,5 @@ func decisions(t *testing.T, rendered []byte) []map[string]any {
 		}
 
 		out = append(out, object)
-	}
-}
-
-func compare(t *testing.T, golden string, got []byte) {
-	t.Helper()
-
-	if os.Getenv(updateVariable) != "" {
-		if err := os.WriteFile(golden, got, 0o600); err != nil {
-			t.Fatal(err)
-		}
-
-		return
-	}
-
-	want, err := os.ReadFile(golden)
-	if err != nil {
-		t.Fatalf("%v\nmake render-test UPDATE=1 writes it", err)
-	}
-
-	if diff := cmp.Diff(string(want), string(got)); diff != "" {
-		t.Errorf("render(...): -want (%s), +got:\n%s", golden, diff)
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/golden"
 )
 
 // backupJobOf that the API server reports, with the condition of its end.
@@ -134,22 +135,22 @@ func TestHibernate(t *testing.T) {
 
 func TestBackupList(t *testing.T) {
 	server := fixture.Serve(t, fixture.Load(t, "backup")...)
-	fixture.Golden(t, "backup/list/pending.txt", fixture.Run(t, server, "", "backup", "list", "-n", "default").String())
+	golden.Compare(t, "backup/list/pending.txt", fixture.Run(t, server, "", "backup", "list", "-n", "default").String())
 	server.Edit("Chroma", "demo", func(u *unstructured.Unstructured) {
 		_ = unstructured.SetNestedMap(u.Object, map[string]any{
 			"snapshot": "1a2b3c4d5e6f", "time": "2026-01-01T00:30:00Z", "size": int64(120000000), "image": "docker.io/chromadb/chroma:1.5.9",
 			"collections": int64(3), "records": int64(5000), "coversFrom": "2025-12-30T00:30:00Z", "coversTo": "2026-01-01T00:29:59Z",
 		}, "status", "backup")
 	})
-	fixture.Golden(t, "backup/list/succeeded.txt", fixture.Run(t, server, "", "backup", "list", "-A").String())
+	golden.Compare(t, "backup/list/succeeded.txt", fixture.Run(t, server, "", "backup", "list", "-A").String())
 	server.Edit("Chroma", "demo", func(u *unstructured.Unstructured) {
 		_ = unstructured.SetNestedMap(u.Object, map[string]any{
 			"snapshot": "5e6f7a8b9c0d", "time": "2026-01-01T00:45:00Z", "size": int64(120000000), "image": "docker.io/chromadb/chroma:1.5.9",
 			"collections": int64(3), "records": int64(5000), "incomplete": []any{"notes"},
 		}, "status", "incompleteBackup")
 	})
-	fixture.Golden(t, "backup/list/incomplete.txt", fixture.Run(t, server, "", "backup", "list", "-A").String())
-	fixture.Golden(t, "backup/list/json.txt", fixture.Run(t, server, "", "backup", "list", "-A", "-o", "json").String())
+	golden.Compare(t, "backup/list/incomplete.txt", fixture.Run(t, server, "", "backup", "list", "-A").String())
+	golden.Compare(t, "backup/list/json.txt", fixture.Run(t, server, "", "backup", "list", "-A", "-o", "json").String())
 }
 
 // logged answers a request for a log, and the one for the Job as job does.

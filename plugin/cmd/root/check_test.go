@@ -14,6 +14,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/golden"
 )
 
 // world answers for the API server's authorization and for the Chroma server behind its proxy.
@@ -135,7 +136,7 @@ func TestCheck(t *testing.T) {
 				server.Add(account)
 			}
 			got := fixture.Run(t, server, "", append([]string{"check", "demo", "-n", "default"}, tc.args...)...)
-			fixture.Golden(t, "check/"+name+".txt", got.String())
+			golden.Compare(t, "check/"+name+".txt", got.String())
 			if n := len(w.requests); n > 0 && !strings.HasPrefix(w.requests[n-1], "DELETE ") {
 				t.Errorf("the scratch collection is removed last: %v", w.requests)
 			}

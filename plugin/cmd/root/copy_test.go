@@ -26,6 +26,7 @@ import (
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/cmd/root"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/golden"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -162,7 +163,7 @@ func TestCopy(t *testing.T) {
 		step(exit.Usage, map[string]string{"a": "Emma", "b": "Ulysses", "c": "Dune", "z": "added"}, "--delete")
 		step(exit.Fine, original, "--delete", "--yes", "-o", "json")
 		step(exit.Usage, original, "--collection", "typo")
-		fixture.Golden(t, "copy/story.txt", told.String())
+		golden.Compare(t, "copy/story.txt", told.String())
 	})
 
 	each("Renamed", func(t *testing.T, name string) {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/golden"
 )
 
 const team = "--tokens --tls-secret team-tls --backup-secret team-backup --gateway"
@@ -23,7 +24,7 @@ func TestCreatedManifestPassesLint(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			args := strings.Fields("create team " + flags)
 			got := fixture.Run(t, nil, "", args...)
-			fixture.Golden(t, t.Name()+".txt", got.String())
+			golden.Compare(t, t.Name()+".txt", got.String())
 			if linted := fixture.Run(t, nil, got.Out, "lint", "-f", "-"); linted.Code != exit.Fine || !strings.Contains(linted.Shown, "No problems found") {
 				t.Errorf("want no findings, got:\n%s", linted)
 			}

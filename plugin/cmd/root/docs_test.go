@@ -4,20 +4,19 @@ import (
 	"bytes"
 	"fmt"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/google/go-cmp/cmp"
 	"github.com/spf13/cobra"
 	"github.com/spf13/cobra/doc"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/cmd/root"
+	"github.com/function-chroma/function-chroma/test/support/golden"
 	"github.com/function-chroma/function-chroma/test/support/permission"
 )
 
@@ -62,23 +61,7 @@ func generated(t *testing.T) map[string]string {
 func TestDocsAreGenerated(t *testing.T) {
 	files := generated(t)
 	for name, text := range files {
-		path := filepath.Join(docs, name)
-		if os.Getenv("UPDATE") != "" {
-			if err := os.MkdirAll(filepath.Dir(path), 0o750); err != nil {
-				t.Fatal(err)
-			}
-			if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-				t.Fatal(err)
-			}
-			continue
-		}
-		have, err := os.ReadFile(path)
-		if err != nil {
-			t.Fatalf("%v: UPDATE=1 writes it", err)
-		}
-		if diff := cmp.Diff(string(have), text); diff != "" {
-			t.Errorf("%s: -have, +want (UPDATE=1 writes it):\n%s", path, diff)
-		}
+		golden.CompareFile(t, filepath.Join(docs, name), text)
 	}
 	pages, err := filepath.Glob(filepath.Join(docs, "commands", "*.md"))
 	if err != nil {

@@ -8,14 +8,15 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/golden"
 )
 
 func TestListAndShow(t *testing.T) {
 	for _, state := range []string{"incident", "ready"} {
 		server := fixture.Serve(t, fixture.Load(t, state)...)
-		fixture.Golden(t, "incident/"+state+".list.txt", fixture.Run(t, server, "", "incident", "list", "-A").String())
-		fixture.Golden(t, "incident/"+state+".show.txt", fixture.Run(t, server, "", "incident", "show", "demo", "-n", "default").String())
-		fixture.Golden(t, "incident/"+state+".show.json", fixture.Run(t, server, "", "incident", "show", "demo", "-n", "default", "-o", "json").Out)
+		golden.Compare(t, "incident/"+state+".list.txt", fixture.Run(t, server, "", "incident", "list", "-A").String())
+		golden.Compare(t, "incident/"+state+".show.txt", fixture.Run(t, server, "", "incident", "show", "demo", "-n", "default").String())
+		golden.Compare(t, "incident/"+state+".show.json", fixture.Run(t, server, "", "incident", "show", "demo", "-n", "default", "-o", "json").Out)
 	}
 }
 

@@ -17,6 +17,7 @@ import (
 	manifests "github.com/function-chroma/function-chroma/package/cluster"
 	"github.com/function-chroma/function-chroma/test/support/fakeapi"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/golden"
 )
 
 func TestInstallTakesInputOfLint(t *testing.T) {
@@ -92,7 +93,7 @@ func TestInstallPrints(t *testing.T) {
 				}
 			}
 			if tc.whole {
-				fixture.Golden(t, t.Name()+".txt", fixture.Transcript(tc.reason, got, nil, append([]string{"install"}, tc.args...)...))
+				golden.Compare(t, t.Name()+".txt", fixture.Transcript(tc.reason, got, nil, append([]string{"install"}, tc.args...)...))
 			}
 			if tc.not != "" && strings.Contains(got.Out+got.Err, tc.not) {
 				t.Errorf("\n%s\n%q is not wanted in:\n%s", tc.reason, tc.not, got)
@@ -153,7 +154,7 @@ func TestInstallApplies(t *testing.T) {
 				}
 				last = write.Path
 			}
-			fixture.Golden(t, t.Name()+".txt", fixture.Transcript(tc.reason, got, writes, tc.args...))
+			golden.Compare(t, t.Name()+".txt", fixture.Transcript(tc.reason, got, writes, tc.args...))
 			// The provider's configuration comes last, since its kind comes with the package.
 			if tc.writes != strings.Contains(last, "clusterproviderconfigs") {
 				t.Errorf("\n%s\nthe last write is %q", tc.reason, last)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/golden"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -30,8 +31,8 @@ func TestRenderExamples(t *testing.T) {
 			if got.Code != exit.Fine {
 				t.Errorf("want exit code %d, got:\n%s", exit.Fine, got)
 			}
-			fixture.Golden(t, "render/"+name+".objects.yaml", got.Out)
-			fixture.Golden(t, "render/"+name+".trace.txt", fixture.Run(t, nil, "", "render", "--trace", "-f", example).Out)
+			golden.Compare(t, "render/"+name+".objects.yaml", got.Out)
+			golden.Compare(t, "render/"+name+".trace.txt", fixture.Run(t, nil, "", "render", "--trace", "-f", example).Out)
 			if diff := cmp.Diff(got.Out, fixture.Run(t, nil, "", args...).Out); diff != "" {
 				t.Errorf("two runs differ:\n%s", diff)
 			}

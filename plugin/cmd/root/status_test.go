@@ -15,6 +15,7 @@ import (
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/golden"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -24,7 +25,7 @@ func TestStatusOfEveryState(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			server := fixture.Serve(t, fixture.Load(t, name)...)
 			got := fixture.Run(t, server, "", "status", fixture.Argument(name), "-n", fixture.Namespace(name))
-			fixture.Golden(t, "status/"+name+".txt", got.String())
+			golden.Compare(t, "status/"+name+".txt", got.String())
 			if lines := strings.Count(got.Out, "\n"); got.Code == exit.Fine && !strings.Contains(got.Out, "\nNext step") && lines > 25 {
 				t.Errorf("a healthy status has %d lines, more than 25", lines)
 			}
@@ -52,14 +53,14 @@ func TestTableOfEveryState(t *testing.T) {
 	for _, name := range fixture.Names() {
 		fmt.Fprintf(&tables, "=== %s\n%s\n", name, fixture.Run(t, fixture.Serve(t, fixture.Load(t, name)...), "", "status", "-A"))
 	}
-	fixture.Golden(t, "status/tables.txt", tables.String())
+	golden.Compare(t, "status/tables.txt", tables.String())
 }
 
 func TestStatusWithEverything(t *testing.T) {
 	for _, name := range []string{"function-unknown", "distributed-ready", "pod-refused", "gateway", "restored", "vald-saved", "volume-emptied"} {
 		t.Run(name, func(t *testing.T) {
 			server := fixture.Serve(t, fixture.Load(t, name)...)
-			fixture.Golden(t, "status/verbose/"+name+".txt", fixture.Run(t, server, "", "status", "demo", "-n", "default", "--verbose").String())
+			golden.Compare(t, "status/verbose/"+name+".txt", fixture.Run(t, server, "", "status", "demo", "-n", "default", "--verbose").String())
 		})
 	}
 }
@@ -68,8 +69,8 @@ func TestStatusForPrograms(t *testing.T) {
 	for _, format := range []string{"json", "yaml"} {
 		t.Run(format, func(t *testing.T) {
 			server := fixture.Serve(t, fixture.Load(t, "blocked-downgrade")...)
-			fixture.Golden(t, "status/formats/one."+format, fixture.Run(t, server, "", "status", "demo", "-n", "default", "-o", format).Out)
-			fixture.Golden(t, "status/formats/table."+format, fixture.Run(t, server, "", "status", "-A", "-o", format).Out)
+			golden.Compare(t, "status/formats/one."+format, fixture.Run(t, server, "", "status", "demo", "-n", "default", "-o", format).Out)
+			golden.Compare(t, "status/formats/table."+format, fixture.Run(t, server, "", "status", "-A", "-o", format).Out)
 		})
 	}
 }
@@ -278,7 +279,7 @@ func TestMalformedObjectsAreLines(t *testing.T) {
 			"status": map[string]any{"phase": "Ready", "image": "chromadb/chroma:1.5.9", "dataVersion": "1.5.9"}}},
 	}
 	server := fixture.Serve(t, strange...)
-	fixture.Golden(t, "status/strange.table.txt", fixture.Run(t, server, "", "status", "-A").String())
+	golden.Compare(t, "status/strange.table.txt", fixture.Run(t, server, "", "status", "-A").String())
 }
 
 // TestMissingSecret: this user cannot read Secrets, so only the function in the cluster knows that one is missing.

@@ -14,6 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/exit"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/golden"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -48,7 +49,7 @@ func TestCheckAndPlan(t *testing.T) {
 			command, _, _ := strings.Cut(name, "/")
 			server := fixture.Serve(t, fixture.Load(t, tc.state)...)
 			got := fixture.Run(t, server, "", "upgrade", command, "demo", "-n", "default", "--image", tc.image)
-			fixture.Golden(t, "upgrade/"+name+".txt", got.String())
+			golden.Compare(t, "upgrade/"+name+".txt", got.String())
 			if writes := server.Writes(); len(writes) > 0 {
 				t.Errorf("the command writes nothing, and wrote %v", writes)
 			}
@@ -103,7 +104,7 @@ func TestRefusedImageIsNotRecommended(t *testing.T) {
 func TestCheckOfDistributedChroma(t *testing.T) {
 	server := fixture.Serve(t, fixture.Load(t, "distributed-ready")...)
 	got := fixture.Run(t, server, "", "upgrade", "check", "demo", "-n", "default", "--image", repository+"1.5.9")
-	fixture.Golden(t, "upgrade/check/distributed.txt", got.String())
+	golden.Compare(t, "upgrade/check/distributed.txt", got.String())
 	if got.Code != exit.Usage || strings.Count(got.Err, "default/demo") != 1 || !strings.Contains(got.Err, "spec.distributed.version") {
 		t.Errorf("want it named once, and its version, got:\n%s", got)
 	}
@@ -122,7 +123,7 @@ func answers(t *testing.T, got fixture.Result) v1.UpgradeCheckList {
 func TestCheckHasSameContentInJSON(t *testing.T) {
 	for name, image := range map[string]string{"older": repository + "1.5.8", "newer": repository + "1.5.10"} {
 		server := fixture.Serve(t, fixture.Load(t, "ready")...)
-		fixture.Golden(t, "upgrade/check/"+name+".json", fixture.Run(t, server, "", "upgrade", "check", "demo", "-n", "default", "--image", image, "-o", "json").Out)
+		golden.Compare(t, "upgrade/check/"+name+".json", fixture.Run(t, server, "", "upgrade", "check", "demo", "-n", "default", "--image", image, "-o", "json").Out)
 	}
 }
 
@@ -247,10 +248,10 @@ func TestCheckOfFiles(t *testing.T) {
 
 func TestCheckOfManyAsATable(t *testing.T) {
 	server := fixture.Serve(t, fixture.Load(t, "ready")...)
-	fixture.Golden(t, "upgrade/check/table.txt", fixture.Run(t, server, "", "upgrade", "check", "-A", "--image", repository+"1.5.8").String())
+	golden.Compare(t, "upgrade/check/table.txt", fixture.Run(t, server, "", "upgrade", "check", "-A", "--image", repository+"1.5.8").String())
 	file := header + "metadata: {name: demo, namespace: default}\nspec: {image: '" + repository + "1.4.1', storage: {size: 10Gi}}\n"
-	fixture.Golden(t, "upgrade/check/distributed-table.txt", fixture.Run(t, fixture.Serve(t, fixture.Load(t, "distributed-ready")...), "", "upgrade", "check", "-A", "--image", repository+"1.5.8").String())
-	fixture.Golden(t, "upgrade/check/file.txt", fixture.Run(t, server, file, "upgrade", "check", "-f", "-").String())
+	golden.Compare(t, "upgrade/check/distributed-table.txt", fixture.Run(t, fixture.Serve(t, fixture.Load(t, "distributed-ready")...), "", "upgrade", "check", "-A", "--image", repository+"1.5.8").String())
+	golden.Compare(t, "upgrade/check/file.txt", fixture.Run(t, server, file, "upgrade", "check", "-f", "-").String())
 }
 
 func TestCommonNoteIsWrittenOnce(t *testing.T) {
@@ -291,7 +292,7 @@ func TestPVCSizeBlocksNoImage(t *testing.T) {
 
 func TestPlanWithTrace(t *testing.T) {
 	got := fixture.Run(t, fixture.Serve(t, fixture.Load(t, "ready")...), "", "upgrade", "plan", "demo", "-n", "default", "--image", "1.5.10", "--trace")
-	fixture.Golden(t, "upgrade/plan/trace.txt", got.String())
+	golden.Compare(t, "upgrade/plan/trace.txt", got.String())
 	if plan, steps := strings.Index(got.Out, "There is no server for"), strings.Index(got.Out, "reconciliation 1 of"); plan < 0 || steps < plan {
 		t.Errorf("want the plan and then each reconciliation, got:\n%s", got)
 	}
@@ -301,7 +302,7 @@ func TestPlanAsADocument(t *testing.T) {
 	skip.Slow(t)
 	server := fixture.Serve(t, fixture.Load(t, "ready")...)
 	got := fixture.Run(t, server, "", "upgrade", "plan", "demo", "-n", "default", "--image", repository+"1.5.10", "-o", "yaml")
-	fixture.Golden(t, "upgrade/plan/newer.yaml", got.Out)
+	golden.Compare(t, "upgrade/plan/newer.yaml", got.Out)
 	got = fixture.Run(t, server, "", "upgrade", "plan", "demo", "-n", "default", "--image", repository+"1.5.8", "-o", "json")
 	var plan v1.UpgradePlan
 	if err := json.Unmarshal([]byte(got.Out), &plan); err != nil {

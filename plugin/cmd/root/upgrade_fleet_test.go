@@ -19,6 +19,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/live"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/golden"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -484,7 +485,7 @@ func TestMixedFleet(t *testing.T) {
 		{"apply", append(apply, "-A", "--yes"), exit.Refused, 2},
 	} {
 		got := f.Command(tc.args...)
-		fixture.Golden(t, "upgrade/fleet/"+tc.name+".txt", "$ kubectl chroma "+strings.Join(tc.args, " ")+"\n"+withoutWaits(got).String())
+		golden.Compare(t, "upgrade/fleet/"+tc.name+".txt", "$ kubectl chroma "+strings.Join(tc.args, " ")+"\n"+withoutWaits(got).String())
 		if writes := f.Server.Changes(); got.Code != tc.code || len(writes) != tc.writes {
 			t.Errorf("%s: want exit code %d and %d writes, got %v and:\n%s", tc.name, tc.code, tc.writes, writes, got)
 		}

@@ -15,6 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/live"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/golden"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -87,7 +88,7 @@ func TestValdPlanInCluster(t *testing.T) {
 				t.Errorf("the table of permissions lacks %v", more)
 			}
 			if name == "Held" {
-				fixture.Golden(t, t.Name()+".txt", got.String())
+				golden.Compare(t, t.Name()+".txt", got.String())
 			}
 		})
 	}

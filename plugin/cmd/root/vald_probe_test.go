@@ -13,6 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/test/support/fakeapi"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/golden"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -99,7 +100,7 @@ func TestValdProbes(t *testing.T) {
 				t.Errorf("the test vector is left: -want, +got:\n%s", diff)
 			}
 			if name == "Status" || name == "Check" {
-				fixture.Golden(t, t.Name()+".txt", got.String())
+				golden.Compare(t, t.Name()+".txt", got.String())
 			}
 		})
 	}

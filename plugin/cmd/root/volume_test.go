@@ -10,14 +10,15 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/golden"
 )
 
 func TestList(t *testing.T) {
 	for _, state := range []string{"ready", "retained", "pvc-lost"} {
 		t.Run(state, func(t *testing.T) {
 			server := fixture.Serve(t, fixture.Load(t, state)...)
-			fixture.Golden(t, "volume/"+state+".txt", fixture.Run(t, server, "", "volume", "list", "-A").String())
-			fixture.Golden(t, "volume/"+state+".unused.json", fixture.Run(t, server, "", "volume", "list", "-A", "--unused", "-o", "json").Out)
+			golden.Compare(t, "volume/"+state+".txt", fixture.Run(t, server, "", "volume", "list", "-A").String())
+			golden.Compare(t, "volume/"+state+".unused.json", fixture.Run(t, server, "", "volume", "list", "-A", "--unused", "-o", "json").Out)
 		})
 	}
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/token"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/golden"
 )
 
 const whole, limited = "demo-tokens", "demo-limited-tokens"
@@ -537,7 +538,7 @@ func TestNotes(t *testing.T) {
 
 func TestList(t *testing.T) {
 	s := serve(t, "tokens")
-	fixture.Golden(t, "list.txt", run(t, s, "list").String())
+	golden.Compare(t, "list.txt", run(t, s, "list").String())
 	var document v1.TokenList
 	if err := json.Unmarshal([]byte(run(t, s, "list -o json").Out), &document); err != nil {
 		t.Fatal(err)

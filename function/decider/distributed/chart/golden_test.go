@@ -3,16 +3,15 @@ package chart_test
 import (
 	"crypto/sha256"
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
 	"sigs.k8s.io/yaml"
 
 	"github.com/function-chroma/function-chroma/function/decider/distributed/chart"
 	"github.com/function-chroma/function-chroma/function/decider/distributed/chart/v52ce844"
+	"github.com/function-chroma/function-chroma/test/support/golden"
 )
 
 // TestGolden compares the SHA-256 of each object with the golden file, because one changed byte can restart Pods after an upgrade.
@@ -37,23 +36,7 @@ func TestGolden(t *testing.T) {
 				}
 				fmt.Fprintf(&hashes, "%x %s\n", sha256.Sum256(text), object.Role)
 			}
-			golden(t, filepath.Join(folder, "hashes.txt"), hashes.String())
+			golden.CompareFile(t, filepath.Join(folder, "hashes.txt"), hashes.String())
 		})
-	}
-}
-
-func golden(t *testing.T, path, got string) {
-	t.Helper()
-	if os.Getenv("UPDATE") != "" {
-		if err := os.WriteFile(path, []byte(got), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if diff := cmp.Diff(string(want), got); diff != "" {
-		t.Errorf("\n%s: -want, +got:\n%s", path, diff)
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/shared/ledger"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
 	"github.com/function-chroma/function-chroma/internal/settings"
+	"github.com/function-chroma/function-chroma/test/support/golden"
 )
 
 const (
@@ -235,14 +236,7 @@ func TestTransitionsAreDocumented(t *testing.T) {
 	}
 	above, rest, _ := strings.Cut(string(page), head)
 	_, below, _ := strings.Cut("\n"+rest, "\n\n")
-	want := above + head + table.String() + "\n" + below
-	if os.Getenv("UPDATE") != "" {
-		if err := os.WriteFile(file, []byte(want), 0o600); err != nil {
-			t.Fatal(err)
-		}
-	} else if diff := gocmp.Diff(want, string(page)); diff != "" {
-		t.Errorf("%s: -want, +got. To update it: UPDATE=1 go test ./function/decider/singlenode/versioning\n%s", file, diff)
-	}
+	golden.CompareFile(t, file, above+head+table.String()+"\n"+below)
 	for _, row := range transitions() {
 		if !strings.Contains(below, "| "+string(row.on)+" |") {
 			t.Errorf("%s does not explain the event %s", file, row.on)

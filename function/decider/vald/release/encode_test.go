@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/function-chroma/function-chroma/function/decider/vald/release"
+	"github.com/function-chroma/function-chroma/test/support/golden"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 	"github.com/function-chroma/function-chroma/test/support/valdrelease"
 )
@@ -34,14 +35,7 @@ func TestSchemaEqualsCheckout(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if os.Getenv("UPDATE") != "" {
-		if err := os.WriteFile("schema.json", want, 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if diff := cmp.Diff(string(want), string(schemaFile(t))); diff != "" {
-		t.Errorf("schema.json is out of date, UPDATE=1 writes it: -Vald, +ours:\n%s", diff)
-	}
+	golden.CompareFile(t, "schema.json", string(want))
 }
 
 // TestSchemaIsUnchanged notices a manual edit without a checkout. The other tests cannot: their definition comes from the same file.

@@ -13,9 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/google/go-cmp/cmp"
-
 	"github.com/function-chroma/function-chroma/internal/transfer"
+	"github.com/function-chroma/function-chroma/test/support/golden"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -70,14 +69,7 @@ func TestServersAnswerAsObserved(t *testing.T) {
 			fmt.Fprintf(&got, "%s | %s | %s | %s\n", filter, want, before, after)
 		}
 	}
-	if os.Getenv("UPDATE") != "" {
-		must(t, os.WriteFile(observedFile, []byte(got.String()), 0o644))
-	}
-	want, err := os.ReadFile(observedFile)
-	must(t, err)
-	if diff := cmp.Diff(string(want), got.String()); diff != "" {
-		t.Errorf("-want, +got:\n%s", diff)
-	}
+	golden.CompareFile(t, observedFile, got.String())
 }
 
 // A collection with all columns.
