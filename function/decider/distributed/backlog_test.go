@@ -15,8 +15,8 @@ import (
 func TestBacklogFollowsMemory(t *testing.T) {
 	skip.Slow(t)
 	c := running(t, "93652ec")
-	c.with.Agent.Image = "agent:1"
-	spec := c.xr["spec"].(map[string]any)
+	c.Settings.Agent.Image = "agent:1"
+	spec := c.XR.Object["spec"].(map[string]any)
 	spec["gateway"] = map[string]any{}
 	large := map[string]any{"resources": map[string]any{"limits": map[string]any{"memory": "8Gi"}}}
 	for _, step := range []struct {
@@ -34,7 +34,7 @@ func TestBacklogFollowsMemory(t *testing.T) {
 		spec["distributed"].(map[string]any)[step.field] = step.value
 		c.converge()
 		got := map[string]string{}
-		pod := reconcile.Convert[appsv1.Deployment](c.observed[v1alpha1.RoleGateway].Object).Spec.Template.Spec
+		pod := reconcile.Convert[appsv1.Deployment](c.Resource(v1alpha1.RoleGateway).Object).Spec.Template.Spec
 		for _, variable := range pod.Containers[0].Env {
 			got[variable.Name] = variable.Value
 		}

@@ -48,7 +48,7 @@ func settled(b *testing.B) (*composition.Function, *fnv1.RunFunctionRequest) {
 		b.Fatal(err)
 	}
 	workloads.Add(cluster)
-	chroma := newCluster(b, "52ce844").xr
+	chroma := newCluster(b, "52ce844").XR.Object
 	chroma["metadata"] = map[string]any{"name": "demo", "namespace": simulator.Namespace}
 	if err := cluster.Apply(&unstructured.Unstructured{Object: chroma}); err != nil {
 		b.Fatal(err)

@@ -26,16 +26,16 @@ func TestChecksPrecedeCreation(t *testing.T) {
 		"Pending":       {reason: "the answer of a slow check comes with the next reconciliation", checks: distributed.Checks{Postgres: good}, postgres: finding.CheckPassed, bucket: finding.CheckPending},
 		"PostgresFails": {reason: "nothing is created before Postgres can be used", checks: distributed.Checks{Postgres: bad, ObjectStorage: good}, postgres: finding.Unreachable, bucket: finding.CheckPassed},
 		"BucketFails":   {reason: "nor before the bucket can be used", checks: distributed.Checks{Postgres: good, ObjectStorage: bad}, postgres: finding.CheckPassed, bucket: finding.Unreachable},
-		"Disabled": {reason: "rendering in CI checks nothing", change: func(c *cluster) { c.with.Checks.Disabled = true },
+		"Disabled": {reason: "rendering in CI checks nothing", change: func(c *cluster) { c.Settings.Checks.Disabled = true },
 			postgres: finding.CheckDisabled, bucket: finding.CheckDisabled, creates: true},
-		"NoSecret": {reason: "the Secret of another namespace does not count", change: func(c *cluster) { delete(c.others, "Secret/pg") },
+		"NoSecret": {reason: "the Secret of another namespace does not count", change: func(c *cluster) { delete(c.Objects, "Secret/pg") },
 			checks: distributed.Checks{Postgres: good, ObjectStorage: good}, postgres: finding.SecretNotFound, bucket: finding.CheckPassed},
 		"NoKey": {reason: "both keys are needed", change: func(c *cluster) { c.secret("s3", map[string]string{"accessKeyId": "a"}) },
 			checks: distributed.Checks{Postgres: good, ObjectStorage: good}, postgres: finding.CheckPassed, bucket: finding.KeyMissing},
 		"EmptyKey": {reason: "an empty key is none", change: func(c *cluster) { c.secret("s3", map[string]string{"accessKeyId": "", "secretAccessKey": "b"}) },
 			checks: distributed.Checks{Postgres: good, ObjectStorage: good}, postgres: finding.CheckPassed, bucket: finding.KeyMissing},
 		"InvalidWhileDisabled": {reason: "checking the characters needs no connection", change: func(c *cluster) {
-			c.with.Checks.Disabled = true
+			c.Settings.Checks.Disabled = true
 			c.secret("pg", map[string]string{"username": "a", "password": "b@elsewhere/"})
 		}, postgres: finding.InvalidCredentials, bucket: finding.CheckDisabled},
 		"URL": {reason: "the migration's URL has the password unescaped", change: func(c *cluster) { c.secret("pg", map[string]string{"username": "a", "password": "b$(reboot)"}) },
@@ -60,7 +60,7 @@ func TestChecksPrecedeCreation(t *testing.T) {
 			if got := c.condition(finding.ObjectStorageReady); got.Reason != tc.bucket {
 				t.Errorf("\n%s\nObjectStorageReady: want %s, got %+v", tc.reason, tc.bucket, got)
 			}
-			if (len(c.observed) > 0) != tc.creates {
+			if (len(c.Resources()) > 0) != tc.creates {
 				t.Errorf("\n%s\ncomposed: %v", tc.reason, roles(c))
 			}
 		})
@@ -73,8 +73,8 @@ func TestFailedCheckKeepsRunningSystem(t *testing.T) {
 	c.checks = distributed.Checks{Postgres: bad, ObjectStorage: bad}
 	c.spec()["frontend"] = map[string]any{"replicas": 3}
 	c.pass()
-	if !c.last.Ready && len(c.observed) != 66 {
-		t.Errorf("the system runs on, got ready %t and %d objects", c.last.Ready, len(c.observed))
+	if !c.Last.Ready && len(c.Resources()) != 66 {
+		t.Errorf("the system runs on, got ready %t and %d objects", c.Last.Ready, len(c.Resources()))
 	}
 	if got := c.replicas("deployment-rust-frontend-service"); got != 3 {
 		t.Errorf("and follows its spec, got %d replicas", got)
@@ -86,7 +86,7 @@ func TestFailedCheckKeepsRunningSystem(t *testing.T) {
 
 func TestSecretsInNamespaceOfChroma(t *testing.T) {
 	c := newCluster(t, "52ce844")
-	answer, err := distributed.Decide(c.request(nil), c.checks)
+	answer, err := distributed.Decide(c.Request(nil), c.checks)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -107,14 +107,14 @@ func TestSecretsInNamespaceOfChroma(t *testing.T) {
 
 func TestAskGivesTargetsWithCredentials(t *testing.T) {
 	c := newCluster(t, "52ce844")
-	if _, ok := distributed.Ask(c.request(nil)); ok {
+	if _, ok := distributed.Ask(c.Request(nil)); ok {
 		t.Error("without the Secrets there is nothing to ask")
 	}
-	first, err := distributed.Decide(c.request(nil), distributed.Checks{})
+	first, err := distributed.Decide(c.Request(nil), distributed.Checks{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	got, _ := distributed.Ask(c.request(first.Requirements))
+	got, _ := distributed.Ask(c.Request(first.Requirements))
 	want := distributed.Targets{
 		Postgres:      &distributed.PostgresTarget{Host: "postgres", Port: 5432, Database: "sysdb", SSLMode: "disable", Username: "chroma", Password: "s3cret"},
 		ObjectStorage: &distributed.BucketTarget{Endpoint: "http://10.0.0.1:9000", Bucket: "chroma-storage", Region: "us-east-1", AccessKeyID: "AKIA", SecretAccessKey: "a/b+c"},
@@ -122,8 +122,8 @@ func TestAskGivesTargetsWithCredentials(t *testing.T) {
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("the targets are asked the way Chroma asks: -want, +got:\n%s", diff)
 	}
-	c.with.Checks.Disabled = true
-	if _, ok := distributed.Ask(c.request(first.Requirements)); ok {
+	c.Settings.Checks.Disabled = true
+	if _, ok := distributed.Ask(c.Request(first.Requirements)); ok {
 		t.Error("disabled checks ask nothing")
 	}
 }

@@ -39,7 +39,7 @@ func TestDataIsIdentifiedByContent(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c := running(t, "52ce844")
 			c.checks.Database = "7/sysdb"
-			c.xr["status"].(map[string]any)["databaseIdentity"] = tc.recorded
+			c.XR.Object["status"].(map[string]any)["databaseIdentity"] = tc.recorded
 			before := generationsOf(c)
 			tc.change(c)
 			c.pass()
@@ -57,8 +57,8 @@ func TestDataIsIdentifiedByContent(t *testing.T) {
 			for range 5 {
 				c.pass()
 			}
-			if diff := cmp.Diff(before, generationsOf(c)); diff != "" || !c.last.Ready {
-				t.Errorf("\n%s\nthe system runs on: ready %t, -before, +after:\n%s", tc.reason, c.last.Ready, diff)
+			if diff := cmp.Diff(before, generationsOf(c)); diff != "" || !c.Last.Ready {
+				t.Errorf("\n%s\nthe system runs on: ready %t, -before, +after:\n%s", tc.reason, c.Last.Ready, diff)
 			}
 		})
 	}

@@ -35,15 +35,15 @@ func TestDocumentationWorks(t *testing.T) {
 		t.Fatal(err)
 	}
 	c := newCluster(t, "")
-	c.xr["spec"] = example["spec"]
+	c.XR.Object["spec"] = example["spec"]
 	c.secret("chroma-postgres", map[string]string{"username": "chroma", "password": "s3cret"})
 	c.secret("chroma-storage", map[string]string{"accessKeyId": "AKIA", "secretAccessKey": "key"})
 	for range 12 {
 		c.pass()
 		c.settle()
 	}
-	if !c.last.Ready || len(c.observed) != 63 {
-		t.Errorf("the example gets ready: %d objects, %+v", len(c.observed), c.last.Conditions)
+	if !c.Last.Ready || len(c.Resources()) != 63 {
+		t.Errorf("the example gets ready: %d objects, %+v", len(c.Resources()), c.Last.Conditions)
 	}
 
 	var step struct {

@@ -21,7 +21,7 @@ import (
 // converge returns the components whose Pod templates change on the way, in the order of their tiers.
 func (c *cluster) converge() (restarted []string) {
 	template := func(name string) string {
-		of, _, _ := unstructured.NestedMap(c.observed[workloadRole(name)].Object, "spec", "template")
+		of, _, _ := unstructured.NestedMap(c.Resource(workloadRole(name)).Object, "spec", "template")
 		return chart.Fingerprint(of)
 	}
 	components, before := distributed.Versions()[0].Components, map[string]string{}
@@ -37,7 +37,7 @@ func (c *cluster) converge() (restarted []string) {
 			}
 		}
 		c.settle()
-		if reflect.DeepEqual([]any{earlier.xr, earlier.observed, earlier.others}, []any{c.xr, c.observed, c.others}) {
+		if reflect.DeepEqual([]any{earlier.XR, earlier.Refs, earlier.Objects}, []any{c.XR, c.Refs, c.Objects}) {
 			break // The clock stands still, so each further reconciliation would get the same request.
 		}
 	}
@@ -53,7 +53,7 @@ func TestWhatChangesRestart(t *testing.T) {
 	frontend := []string{chart.Frontend}
 	set := func(value any, path ...string) func(*cluster) {
 		return func(c *cluster) {
-			if err := unstructured.SetNestedField(c.xr, value, path...); err != nil {
+			if err := unstructured.SetNestedField(c.XR.Object, value, path...); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -78,8 +78,8 @@ func TestWhatChangesRestart(t *testing.T) {
 		"RequestLimit":      {profile, set(int64(500), "spec", "distributed", "frontend", "maxConcurrentRequests"), effect{Restarted: frontend}},
 		"Access":            {nil, tokens, effect{Restarted: frontend, Added: []string{policy}, Deleted: ofDefault}},
 		"AllowFrom":         {tokens, allowFrom, effect{Added: []string{v1alpha1.RoleNetworkPolicy}}},
-		"NewAgent":          {tokens, func(c *cluster) { c.with.Agent.Image = "agent:2" }, effect{}},
-		"AgentDisabled":     {tokens, func(c *cluster) { c.with.Agent.Disabled = true }, effect{}},
+		"NewAgent":          {tokens, func(c *cluster) { c.Settings.Agent.Image = "agent:2" }, effect{}},
+		"AgentDisabled":     {tokens, func(c *cluster) { c.Settings.Agent.Disabled = true }, effect{}},
 		"Gateway":           {nil, withGateway, effect{Restarted: frontend, Added: ofGateway}},
 		"GatewayAndProfile": {profile, withGateway, effect{Added: ofGateway}},
 		"Account":           {nil, set("cloud", "spec", "serviceAccountName"), effect{Restarted: all[:7]}},
@@ -90,16 +90,16 @@ func TestWhatChangesRestart(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := running(t, "93652ec")
-			c.with.Agent.Image = "agent:1"
+			c.Settings.Agent.Image = "agent:1"
 			c.secret("tokens", map[string]string{"admin": "token"})
 			if tc.before != nil {
 				tc.before(c)
 				c.converge()
 			}
-			before := slices.Sorted(maps.Keys(c.observed))
+			before := slices.Sorted(maps.Keys(c.Resources()))
 			tc.change(c)
 			got := effect{Restarted: c.converge()}
-			for _, role := range slices.Sorted(maps.Keys(c.observed)) {
+			for _, role := range slices.Sorted(maps.Keys(c.Resources())) {
 				if !slices.Contains(before, role) {
 					got.Added = append(got.Added, role)
 				}
@@ -107,8 +107,8 @@ func TestWhatChangesRestart(t *testing.T) {
 			if deleted := slices.DeleteFunc(before, c.has); len(deleted) > 0 {
 				got.Deleted = deleted
 			}
-			if diff := cmp.Diff(tc.want, got); diff != "" || !c.last.Ready {
-				t.Errorf("Ready=%t, -want, +got:\n%s", c.last.Ready, diff)
+			if diff := cmp.Diff(tc.want, got); diff != "" || !c.Last.Ready {
+				t.Errorf("Ready=%t, -want, +got:\n%s", c.Last.Ready, diff)
 			}
 		})
 	}
@@ -117,12 +117,12 @@ func TestWhatChangesRestart(t *testing.T) {
 func TestClientsFollowGateway(t *testing.T) {
 	skip.Slow(t)
 	c := running(t, "93652ec")
-	c.with.Agent.Image = "agent:1"
-	spec := c.xr["spec"].(map[string]any)
+	c.Settings.Agent.Image = "agent:1"
+	spec := c.XR.Object["spec"].(map[string]any)
 	wantSelector := func(when string, want map[string]string) {
 		t.Helper()
 		c.converge()
-		got, _, _ := unstructured.NestedStringMap(c.observed[distributed.ServiceRole].Object, "spec", "selector")
+		got, _, _ := unstructured.NestedStringMap(c.Resource(distributed.ServiceRole).Object, "spec", "selector")
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Fatalf("selector %s: -want, +got:\n%s", when, diff)
 		}
@@ -135,10 +135,10 @@ func TestClientsFollowGateway(t *testing.T) {
 	for _, unready := range []bool{true, false} {
 		for _, role := range []string{v1alpha1.RoleGateway, workloadRole(chart.Frontend)} {
 			c.held[role] = unready
-			delete(c.observed[role].Object, "status")
+			delete(c.Resource(role).Object, "status")
 		}
 		wantSelector("with new Pods of the gateway", gateway.Selector("demo"))
-		service := c.observed[distributed.ServiceRole].Object
+		service := c.Resource(distributed.ServiceRole).Object
 		if got, _, _ := unstructured.NestedBool(service, "spec", "publishNotReadyAddresses"); got != unready {
 			t.Errorf("want publishNotReadyAddresses %t, got %t", unready, got)
 		}
@@ -155,10 +155,10 @@ func TestClientsFollowGateway(t *testing.T) {
 
 func TestAccessWithoutAgentStartsNothing(t *testing.T) {
 	c := newCluster(t, "93652ec")
-	c.xr["spec"].(map[string]any)["access"] = map[string]any{"tokensSecret": map[string]any{"name": "tokens"}}
+	c.XR.Object["spec"].(map[string]any)["access"] = map[string]any{"tokensSecret": map[string]any{"name": "tokens"}}
 	c.pass()
-	if got := c.condition(finding.ServerReady).Reason; got != finding.AccessNeedsAgent || len(c.observed) > 0 {
-		t.Errorf("want AccessNeedsAgent and no objects, got %s and %d", got, len(c.observed))
+	if got := c.condition(finding.ServerReady).Reason; got != finding.AccessNeedsAgent || len(c.Resources()) > 0 {
+		t.Errorf("want AccessNeedsAgent and no objects, got %s and %d", got, len(c.Resources()))
 	}
 }
 
@@ -167,14 +167,14 @@ func TestLogWaitsForLeaseOfSysdb(t *testing.T) {
 	c.annotate(v1alpha1.AnnotationRestart, "1")
 	c.pass()
 	c.settle()
-	progressed := []any{map[string]any{"type": "Progressing", "status": "True", "lastUpdateTime": c.now.Format(time.RFC3339)}}
-	if err := unstructured.SetNestedSlice(c.observed[workloadRole(chart.SysDB)].Object, progressed, "status", "conditions"); err != nil {
+	progressed := []any{map[string]any{"type": "Progressing", "status": "True", "lastUpdateTime": c.Now.Format(time.RFC3339)}}
+	if err := unstructured.SetNestedSlice(c.Resource(workloadRole(chart.SysDB)).Object, progressed, "status", "conditions"); err != nil {
 		t.Fatal(err)
 	}
 	var got []string
 	for _, wait := range []time.Duration{0, 19 * time.Second, time.Second} {
 		c.after(wait)
-		log := c.observed[workloadRole(chart.LogService)].Object
+		log := c.Resource(workloadRole(chart.LogService)).Object
 		restart, _, _ := unstructured.NestedString(log, "spec", "template", "metadata", "annotations", v1alpha1.AnnotationRestart)
 		got = append(got, restart)
 	}

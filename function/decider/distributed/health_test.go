@@ -21,7 +21,7 @@ func TestReadyFollowsChecks(t *testing.T) {
 	away := finding.Finding{Reason: finding.Unreachable}
 	denied := finding.New(finding.HostNotAllowed, finding.Facts{"why": "a setting denies it"})
 	postgresAway := func(c *cluster) { c.checks.Postgres = away }
-	lasts := func(c *cluster) { c.now = c.now.Add(10 * time.Second) }
+	lasts := func(c *cluster) { c.Now = c.Now.Add(10 * time.Second) }
 	functionRestarts := func(c *cluster) { c.checks = distributed.Checks{} }
 	outdated := func(c *cluster) {
 		c.checks.Catalog = &distributed.Catalog{Outdated: []string{collectionID}, Compared: true}
@@ -38,11 +38,11 @@ func TestReadyFollowsChecks(t *testing.T) {
 		"Back":          {[]func(*cluster){postgresAway, lasts, func(c *cluster) { c.checks.Postgres.Reason = finding.CheckPassed }}, finding.ComponentsReady},
 		"NoResult":      {[]func(*cluster){functionRestarts}, finding.ComponentsReady},
 		"AwayNoResult":  {[]func(*cluster){postgresAway, lasts, functionRestarts}, finding.PostgresUnavailable},
-		"Disabled":      {[]func(*cluster){postgresAway, lasts, func(c *cluster) { c.with.Checks.Disabled = true }}, finding.ComponentsReady},
+		"Disabled":      {[]func(*cluster){postgresAway, lasts, func(c *cluster) { c.Settings.Checks.Disabled = true }}, finding.ComponentsReady},
 		"HostDenied":    {[]func(*cluster){func(c *cluster) { c.checks.Postgres = denied }, lasts}, finding.ComponentsReady},
-		"SecretDeleted": {[]func(*cluster){func(c *cluster) { delete(c.others, "Secret/pg") }, lasts}, finding.ComponentsReady},
+		"SecretDeleted": {[]func(*cluster){func(c *cluster) { delete(c.Objects, "Secret/pg") }, lasts}, finding.ComponentsReady},
 		"NeverPassed": {[]func(*cluster){func(c *cluster) {
-			unstructured.RemoveNestedField(c.xr, "status", "passedChecks")
+			unstructured.RemoveNestedField(c.XR.Object, "status", "passedChecks")
 			postgresAway(c)
 		}, lasts}, finding.ComponentsReady},
 		"MistypedAddress": {[]func(*cluster){func(c *cluster) {
@@ -63,7 +63,7 @@ func TestReadyFollowsChecks(t *testing.T) {
 				c.pass()
 			}
 			want := []any{tc.want, tc.want == finding.ComponentsReady}
-			if diff := cmp.Diff(want, []any{c.condition(finding.ServerReady).Reason, c.last.Ready}); diff != "" {
+			if diff := cmp.Diff(want, []any{c.condition(finding.ServerReady).Reason, c.Last.Ready}); diff != "" {
 				t.Errorf("reason and Ready: -want, +got:\n%s", diff)
 			}
 		})
@@ -74,7 +74,7 @@ func TestReadyFollowsChecks(t *testing.T) {
 func TestCompactorsOfEarlierRelease(t *testing.T) {
 	skip.Slow(t)
 	c := running(t, "93652ec")
-	compactor := c.observed[workloadRole(chart.CompactionService)]
+	compactor := c.Resource(workloadRole(chart.CompactionService))
 	pod, _, _ := unstructured.NestedFieldNoCopy(compactor.Object, "spec", "template", "spec", "containers")
 	delete(pod.([]any)[0].(map[string]any), "env")
 	if err := unstructured.SetNestedField(compactor.Object, "earlier", "metadata", "annotations", chart.AnnotationRendering); err != nil {
@@ -114,7 +114,7 @@ func TestCollectorRestartsOncePerIncident(t *testing.T) {
 		c.checks.Postgres.Reason, c.checks.Catalog = step.postgres, step.catalog
 		c.after(step.after)
 		c.settle()
-		collector := c.observed[workloadRole(chart.GarbageCollector)].Object
+		collector := c.Resource(workloadRole(chart.GarbageCollector)).Object
 		restarted, _, _ := unstructured.NestedString(collector, "spec", "template", "metadata", "annotations", chart.AnnotationRestartedAt)
 		if diff := cmp.Diff([]any{step.want, step.restarted}, []any{c.condition(finding.GarbageCollected).Reason, restarted}); diff != "" {
 			t.Fatalf("step %d: -want, +got:\n%s", i, diff)

@@ -30,15 +30,15 @@ func TestSingleNodeFieldsOnlyWarn(t *testing.T) {
 				t.Fatal(err)
 			}
 			plain, c := running(t, "52ce844"), running(t, "52ce844")
-			maps.Copy(c.xr["spec"].(map[string]any), added)
+			maps.Copy(c.XR.Object["spec"].(map[string]any), added)
 			plain.pass()
 			c.pass()
-			if diff := cmp.Diff(plain.observed, c.observed); diff != "" || !c.last.Ready {
-				t.Errorf("ready: %v. The objects without (-) and with (+) the fields:\n%s", c.last.Ready, diff)
+			if diff := cmp.Diff(plain.Resources(), c.Resources()); diff != "" || !c.Last.Ready {
+				t.Errorf("ready: %v. The objects without (-) and with (+) the fields:\n%s", c.Last.Ready, diff)
 			}
 			if want == "" {
-				if slices.ContainsFunc(c.last.Conditions, func(one reconcile.Condition) bool { return one.Type == finding.FieldsIgnored }) {
-					t.Errorf("want no warning, got %+v", c.last.Conditions)
+				if slices.ContainsFunc(c.Last.Conditions, func(one reconcile.Condition) bool { return one.Type == finding.FieldsIgnored }) {
+					t.Errorf("want no warning, got %+v", c.Last.Conditions)
 				}
 				return
 			}
@@ -46,7 +46,7 @@ func TestSingleNodeFieldsOnlyWarn(t *testing.T) {
 			if got := c.condition(finding.FieldsIgnored); got.Status != metav1.ConditionTrue || got.Message != want {
 				t.Errorf("want the warning %q, got %+v", want, got)
 			}
-			c.xr["spec"] = plain.xr["spec"]
+			c.XR.Object["spec"] = plain.XR.Object["spec"]
 			c.pass()
 			if got := c.condition(finding.FieldsIgnored); got.Status != metav1.ConditionFalse || got.Reason != finding.FieldsKnown {
 				t.Errorf("want no warning without the fields, got %+v", got)

@@ -12,6 +12,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/decider/distributed"
 	"github.com/function-chroma/function-chroma/function/decider/distributed/chart"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/model"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -22,7 +23,7 @@ func url(c *cluster) string {
 	if !c.has(job) {
 		return ""
 	}
-	containers, _, _ := unstructured.NestedSlice(c.observed[job].Object, "spec", "template", "spec", "containers")
+	containers, _, _ := unstructured.NestedSlice(c.Resource(job).Object, "spec", "template", "spec", "containers")
 	args := containers[0].(map[string]any)["args"].([]any)
 	return args[len(args)-1].(string)
 }
@@ -53,7 +54,7 @@ func TestCompletedJobIsKept(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			c := running(t, "52ce844")
-			before, sysdb := url(c), c.observed[workloadRole(chart.SysDB)].GetGeneration()
+			before, sysdb := url(c), c.Resource(workloadRole(chart.SysDB)).GetGeneration()
 			tc.change(c)
 			if tc.anew {
 				c.allowDataChange()
@@ -72,7 +73,7 @@ func TestCompletedJobIsKept(t *testing.T) {
 			if got := url(c); got == before || got == "" {
 				t.Errorf("\n%s\nthe Job is made again, got %q", tc.reason, got)
 			}
-			if got := c.observed[workloadRole(chart.SysDB)].GetGeneration(); got != sysdb {
+			if got := c.Resource(workloadRole(chart.SysDB)).GetGeneration(); got != sysdb {
 				t.Errorf("\n%s\nthe sysdb waits for the migration", tc.reason)
 			}
 			if c.status().Phase != v1alpha1.PhaseMigrating {
@@ -83,7 +84,7 @@ func TestCompletedJobIsKept(t *testing.T) {
 			if diff := cmp.Diff([]string{"52ce844"}, c.status().VersionHistory); diff != "" {
 				t.Errorf("\n%s\nthe history is that of the new database: -want, +got:\n%s", tc.reason, diff)
 			}
-			if got := c.observed[workloadRole(chart.SysDB)].GetGeneration(); got == sysdb {
+			if got := c.Resource(workloadRole(chart.SysDB)).GetGeneration(); got == sysdb {
 				t.Errorf("\n%s\nthe sysdb follows the migration", tc.reason)
 			}
 		})
@@ -99,19 +100,19 @@ func TestOutdatedJobIsReplaced(t *testing.T) {
 	if !c.has(job) {
 		t.Fatal("no Job")
 	}
-	deleted := c.observed[job]
+	deleted := c.Resource(job)
 	c.spec()["postgres"].(map[string]any)["sslMode"] = "require"
 	c.pass()
 	if c.has(job) {
 		t.Fatal("a Job that differs is deleted: its template cannot change")
 	}
 	deleted.SetFinalizers([]string{"foregroundDeletion"})
-	c.others["Job/terminating"] = deleted
+	c.Put(deleted)
 	c.pass()
 	if c.has(job) {
 		t.Error("a Job that still goes would be found where the new one is applied")
 	}
-	delete(c.others, "Job/terminating")
+	delete(c.Objects, model.Key(deleted))
 	c.pass()
 	if !strings.HasSuffix(url(c), "sslmode=require") {
 		t.Errorf("the new Job has the new settings, got %q", url(c))
@@ -135,7 +136,7 @@ func TestMigrationRunsWhereSysdbRuns(t *testing.T) {
 	if !c.has(job) {
 		t.Fatal("no Job")
 	}
-	pod, _, _ := unstructured.NestedMap(c.observed[job].Object, "spec", "template", "spec")
+	pod, _, _ := unstructured.NestedMap(c.Resource(job).Object, "spec", "template", "spec")
 	if diff := cmp.Diff(placement, map[string]any{"nodeSelector": pod["nodeSelector"], "tolerations": pod["tolerations"]}); diff != "" {
 		t.Errorf("the Job has the placement of the sysdb: -want, +got:\n%s", diff)
 	}
@@ -146,7 +147,7 @@ func TestFailedJobIsReportedAndKept(t *testing.T) {
 	for range 4 { // ServiceAccount, Roles, RoleBindings, Job.
 		c.pass()
 	}
-	c.observed[job].Object["status"] = map[string]any{"conditions": []any{map[string]any{"type": "Failed", "status": "True"}}}
+	c.Resource(job).Object["status"] = map[string]any{"conditions": []any{map[string]any{"type": "Failed", "status": "True"}}}
 	pod := c.pod("sysdb-migration-52ce844-abcde", map[string]string{"batch.kubernetes.io/job-name": "sysdb-migration-52ce844"}, false)
 	_ = unstructured.SetNestedSlice(pod.Object, []any{map[string]any{
 		"name": "migration", "state": map[string]any{"terminated": map[string]any{"exitCode": int64(1), "message": "connection refused"}},
@@ -193,12 +194,12 @@ func TestDowngradeNeedsPermission(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			c := newCluster(t, tc.version)
-			c.xr["status"] = map[string]any{"versionHistory": tc.history}
+			c.XR.Object["status"] = map[string]any{"versionHistory": tc.history}
 			if tc.of != "" {
-				c.xr["status"].(map[string]any)["migratedDatabase"] = tc.of
+				c.XR.Object["status"].(map[string]any)["migratedDatabase"] = tc.of
 			}
 			if tc.allow != "" {
-				c.xr["metadata"].(map[string]any)["annotations"] = map[string]any{v1alpha1.AnnotationAllowDowngrade: tc.allow}
+				c.XR.Object["metadata"].(map[string]any)["annotations"] = map[string]any{v1alpha1.AnnotationAllowDowngrade: tc.allow}
 			}
 			c.checks = distributed.Checks{Postgres: good, ObjectStorage: good, Revision: tc.revised}
 			c.pass()
@@ -207,8 +208,8 @@ func TestDowngradeNeedsPermission(t *testing.T) {
 				t.Errorf("\n%s\nUpgradeBlocked: want %s, got %s: %s", tc.reason, tc.want, got.Reason, got.Message)
 			}
 			refused := tc.want != finding.NotBlocked && tc.want != finding.DowngradeAllowed
-			if (got.Status == metav1.ConditionTrue) != refused || (len(c.observed) == 0) != refused {
-				t.Errorf("\n%s\nUpgradeBlocked is %s, and %d objects are composed", tc.reason, got.Status, len(c.observed))
+			if (got.Status == metav1.ConditionTrue) != refused || (len(c.Resources()) == 0) != refused {
+				t.Errorf("\n%s\nUpgradeBlocked is %s, and %d objects are composed", tc.reason, got.Status, len(c.Resources()))
 			}
 		})
 	}
@@ -217,12 +218,12 @@ func TestDowngradeNeedsPermission(t *testing.T) {
 // Even when a user deletes the completed Job.
 func TestDatabaseIsMigratedOnce(t *testing.T) {
 	c := running(t, "52ce844")
-	delete(c.observed, job)
+	delete(c.Objects, c.Refs[job])
 	generations := generationsOf(c)
 	for range 3 {
 		c.pass()
 	}
-	if diff := cmp.Diff(generations, generationsOf(c)); diff != "" || !c.last.Ready || c.status().Phase != v1alpha1.PhaseReady {
+	if diff := cmp.Diff(generations, generationsOf(c)); diff != "" || !c.Last.Ready || c.status().Phase != v1alpha1.PhaseReady {
 		t.Errorf("the system stays ready, got phase %s: -before, +after:\n%s", c.status().Phase, diff)
 	}
 	if diff := cmp.Diff([]string{"52ce844"}, c.status().VersionHistory); diff != "" {
@@ -272,8 +273,8 @@ func TestRunningMigrationIsNotStopped(t *testing.T) {
 		t.Helper()
 		c.settle()
 		c.pass()
-		if got := c.condition(finding.UpgradeBlocked); got.Reason != finding.Downgrade || !c.last.Ready {
-			t.Errorf("a later version has migrated the database: ready %t, %+v", c.last.Ready, got)
+		if got := c.condition(finding.UpgradeBlocked); got.Reason != finding.Downgrade || !c.Last.Ready {
+			t.Errorf("a later version has migrated the database: ready %t, %+v", c.Last.Ready, got)
 		}
 		if diff := cmp.Diff([]string{"93652ec", "52ce844"}, c.status().VersionHistory); diff != "" {
 			t.Errorf("versionHistory: -want, +got:\n%s", diff)
@@ -287,7 +288,7 @@ func TestRunningMigrationIsNotStopped(t *testing.T) {
 				t.Fatal("a Job that runs is deleted")
 			}
 		}
-		if got := c.condition(finding.ServerReady); !c.last.Ready || !fixes(got, "kubectl delete job sysdb-migration-52ce844 -n vectors") {
+		if got := c.condition(finding.ServerReady); !c.Last.Ready || !fixes(got, "kubectl delete job sysdb-migration-52ce844 -n vectors") {
 			t.Errorf("the system is ready, and the Job is told, got %+v", got)
 		}
 		c.held[job] = false
@@ -311,7 +312,7 @@ func TestRunningMigrationIsNotStopped(t *testing.T) {
 	})
 	t.Run("Failed", func(t *testing.T) {
 		c := begun(t)
-		c.observed[job].Object["status"] = map[string]any{"conditions": []any{map[string]any{"type": "Failed", "status": "True"}}}
+		c.Resource(job).Object["status"] = map[string]any{"conditions": []any{map[string]any{"type": "Failed", "status": "True"}}}
 		c.pass()
 		if c.has(job) {
 			t.Error("a Job of another version that failed is not needed")

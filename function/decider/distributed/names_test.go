@@ -46,14 +46,14 @@ func TestOneChromaPerNamespace(t *testing.T) {
 			account.SetOwnerReferences(tc.owners)
 			account.SetLabels(tc.labels)
 			if tc.going {
-				now := metav1.NewTime(c.now)
+				now := metav1.NewTime(c.Now)
 				account.SetDeletionTimestamp(&now)
 			}
 			c.pass()
 			if got := c.condition(finding.ServerReady); got.Reason != tc.want {
 				t.Errorf("\n%s\nServerReady: want %s, got %+v", tc.reason, tc.want, got)
 			}
-			if (len(c.observed) > 0) != tc.takes {
+			if (len(c.Resources()) > 0) != tc.takes {
 				t.Errorf("\n%s\ncomposed: %v", tc.reason, roles(c))
 			}
 		})
@@ -108,8 +108,8 @@ func TestNameConflictKeepsRunningSystem(t *testing.T) {
 	if diff := cmp.Diff(before, generationsOf(c)); diff != "" {
 		t.Errorf("-before, +after:\n%s", diff)
 	}
-	if got := c.condition(finding.UpgradeBlocked); got.Reason != finding.NameConflict || !c.last.Ready {
-		t.Errorf("it is told, and the system is ready: ready %t, %+v", c.last.Ready, got)
+	if got := c.condition(finding.UpgradeBlocked); got.Reason != finding.NameConflict || !c.Last.Ready {
+		t.Errorf("it is told, and the system is ready: ready %t, %+v", c.Last.Ready, got)
 	}
 }
 
@@ -124,7 +124,7 @@ func TestExistingMemberListIsNotEmptied(t *testing.T) {
 	if !c.has(job) {
 		t.Errorf("the system is created, got %v", c.condition(finding.ServerReady))
 	}
-	object := c.observed["memberlist-query-service-memberlist"]
+	object := c.Resource("memberlist-query-service-memberlist")
 	if diff := cmp.Diff([]any{"Observe", "Create"}, object.Object["spec"].(map[string]any)["managementPolicies"]); diff != "" {
 		t.Errorf("Update would empty the list, and Delete would hold the namespace: -want, +got:\n%s", diff)
 	}
@@ -136,21 +136,21 @@ func TestDeletedObjectIsCreatedAgain(t *testing.T) {
 	for _, role := range []string{workloadRole(chart.QueryService), "service-sysdb", "memberlist-query-service-memberlist", "serviceaccount-sysdb-serviceaccount"} {
 		t.Run(role, func(t *testing.T) {
 			c := running(t, "52ce844")
-			now := metav1.NewTime(c.now)
-			c.observed[role].SetDeletionTimestamp(&now)
+			now := metav1.NewTime(c.Now)
+			c.Resource(role).SetDeletionTimestamp(&now)
 			c.pass()
 			if c.has(role) {
 				t.Error("an intent that is kept would make it again the moment it is gone")
 			}
-			if len(c.observed) != 65 {
-				t.Errorf("everything else stays, got %d objects", len(c.observed))
+			if len(c.Resources()) != 65 {
+				t.Errorf("everything else stays, got %d objects", len(c.Resources()))
 			}
 			for range 4 {
 				c.pass()
 				c.settle()
 			}
-			if !c.has(role) || len(c.observed) != 66 || !c.last.Ready {
-				t.Errorf("it comes again: %d objects, ready %t, %+v", len(c.observed), c.last.Ready, c.condition(finding.ServerReady))
+			if !c.has(role) || len(c.Resources()) != 66 || !c.Last.Ready {
+				t.Errorf("it comes again: %d objects, ready %t, %+v", len(c.Resources()), c.Last.Ready, c.condition(finding.ServerReady))
 			}
 		})
 	}
@@ -160,12 +160,12 @@ func TestDeletedObjectIsCreatedAgain(t *testing.T) {
 func TestMissingMemberListChangesItsObject(t *testing.T) {
 	c := running(t, "52ce844")
 	role := "memberlist-query-service-memberlist"
-	c.observed[role].Object["status"] = map[string]any{"conditions": []any{map[string]any{"type": "Synced", "status": "True"}}}
-	delete(c.others, "MemberList/query-service-memberlist")
+	c.Resource(role).Object["status"] = map[string]any{"conditions": []any{map[string]any{"type": "Synced", "status": "True"}}}
+	delete(c.Objects, "MemberList/query-service-memberlist")
 	again := func() string {
 		c.pass()
-		delete(c.others, "MemberList/query-service-memberlist")
-		return c.observed[role].GetAnnotations()["chroma.chromadotnet.org/reconcile-request"]
+		delete(c.Objects, "MemberList/query-service-memberlist")
+		return c.Resource(role).GetAnnotations()["chroma.chromadotnet.org/reconcile-request"]
 	}
 	first := again()
 	if first == "" {
@@ -174,7 +174,7 @@ func TestMissingMemberListChangesItsObject(t *testing.T) {
 	if second := again(); second != first {
 		t.Errorf("but not in every reconciliation, which would never end: %s, then %s", first, second)
 	}
-	c.now = c.now.Add(11e9)
+	c.Now = c.Now.Add(11e9)
 	if third := again(); third == first {
 		t.Errorf("again after ten seconds")
 	}
@@ -191,10 +191,10 @@ func TestNamespaceWithoutAccount(t *testing.T) {
 		c.pass()
 	}
 	got := c.condition(finding.ServerReady)
-	if got.Reason != finding.DistributedNamespaceTaken || got.Finding.Facts["owner"] != "other" || len(c.observed) > 0 {
+	if got.Reason != finding.DistributedNamespaceTaken || got.Finding.Facts["owner"] != "other" || len(c.Resources()) > 0 {
 		t.Errorf("it is waited for, got %v, %+v", roles(c), got)
 	}
-	delete(c.others, "ServiceAccount/query-service-serviceaccount")
+	delete(c.Objects, "ServiceAccount/query-service-serviceaccount")
 	c.pass()
 	if !c.has("serviceaccount-sysdb-serviceaccount") {
 		t.Errorf("the namespace is free, got %+v", c.condition(finding.ServerReady))

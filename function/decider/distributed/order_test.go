@@ -37,14 +37,14 @@ func TestTiersStartInOrder(t *testing.T) {
 		t.Fatalf("the API server refuses a RoleBinding whose Role is not there: Roles come a reconciliation before, got %v", roles(c))
 	}
 	c.pass()
-	if len(c.observed) != 50 {
-		t.Errorf("the foundation has 50 objects (5 lists, 8 Roles, 23 bindings, 6 Services, 8 accounts), got %d: %v", len(c.observed), roles(c))
+	if len(c.Resources()) != 50 {
+		t.Errorf("the foundation has 50 objects (5 lists, 8 Roles, 23 bindings, 6 Services, 8 accounts), got %d: %v", len(c.Resources()), roles(c))
 	}
 	for i, tier := range tiers {
 		c.pass()
 		for _, role := range tier {
 			if !c.has(role) {
-				t.Fatalf("%s is not composed, although the tiers before are ready: %v", role, c.last.Conditions[0])
+				t.Fatalf("%s is not composed, although the tiers before are ready: %v", role, c.Last.Conditions[0])
 			}
 		}
 		for _, later := range tiers[i+1:] {
@@ -54,8 +54,8 @@ func TestTiersStartInOrder(t *testing.T) {
 				}
 			}
 		}
-		if c.last.Ready || c.last.TTL != 3e9 {
-			t.Errorf("while a tier rolls the system is not ready and looked at every 3 s, got ready %t and %s", c.last.Ready, c.last.TTL)
+		if c.Last.Ready || c.Last.TTL != 3e9 {
+			t.Errorf("while a tier rolls the system is not ready and looked at every 3 s, got ready %t and %s", c.Last.Ready, c.Last.TTL)
 		}
 		want := v1alpha1.PhaseCreating
 		if i == 0 {
@@ -68,9 +68,9 @@ func TestTiersStartInOrder(t *testing.T) {
 	}
 	c.pass()
 	status := c.status()
-	if !c.last.Ready || status.Phase != v1alpha1.PhaseReady || status.Version != "52ce844" ||
-		status.Endpoint != "http://rust-frontend-service.vectors.svc:8000" || len(c.observed) != 66 {
-		t.Errorf("all runs and is told so, got ready %t, %d objects, status %+v, %v", c.last.Ready, len(c.observed), status, c.last.Conditions)
+	if !c.Last.Ready || status.Phase != v1alpha1.PhaseReady || status.Version != "52ce844" ||
+		status.Endpoint != "http://rust-frontend-service.vectors.svc:8000" || len(c.Resources()) != 66 {
+		t.Errorf("all runs and is told so, got ready %t, %d objects, status %+v, %v", c.Last.Ready, len(c.Resources()), status, c.Last.Conditions)
 	}
 	if diff := cmp.Diff([]string{"52ce844"}, status.VersionHistory); diff != "" || status.MigratedVersion != "52ce844" {
 		t.Errorf("migratedVersion %q, versionHistory: -want, +got:\n%s", status.MigratedVersion, diff)
@@ -94,8 +94,8 @@ func TestTiersStartInOrder(t *testing.T) {
 
 func TestTiersUpdateInOrder(t *testing.T) {
 	c := running(t, "93652ec")
-	if len(c.observed) != 61 {
-		t.Fatalf("version 93652ec has 61 objects, got %d", len(c.observed))
+	if len(c.Resources()) != 61 {
+		t.Fatalf("version 93652ec has 61 objects, got %d", len(c.Resources()))
 	}
 	c.spec()["version"] = "52ce844"
 	order := []string{chart.SysDB, chart.LogService, chart.QueryService, chart.Frontend}
@@ -122,7 +122,7 @@ func TestTiersUpdateInOrder(t *testing.T) {
 				t.Fatalf("at the tier of %s, %s runs %s instead of %s", name, other, got, want)
 			}
 		}
-		if len(c.observed) < 61 {
+		if len(c.Resources()) < 61 {
 			t.Fatalf("something was dropped: %v", roles(c))
 		}
 		if c.status().Phase != v1alpha1.PhaseUpdating || c.status().Version == "52ce844" {
@@ -134,24 +134,24 @@ func TestTiersUpdateInOrder(t *testing.T) {
 	}
 	c.settle()
 	c.pass()
-	if diff := cmp.Diff([]string{"93652ec", "52ce844"}, c.status().VersionHistory); diff != "" || !c.last.Ready {
-		t.Errorf("ready %t, versionHistory: -want, +got:\n%s", c.last.Ready, diff)
+	if diff := cmp.Diff([]string{"93652ec", "52ce844"}, c.status().VersionHistory); diff != "" || !c.Last.Ready {
+		t.Errorf("ready %t, versionHistory: -want, +got:\n%s", c.Last.Ready, diff)
 	}
 }
 
 func TestSettledSystemChangesNothing(t *testing.T) {
 	c := running(t, "52ce844")
-	before := c.last
+	before := c.Last
 	generations := generationsOf(c)
 	c.pass()
-	if diff := cmp.Diff(before.Conditions, c.last.Conditions); diff != "" {
+	if diff := cmp.Diff(before.Conditions, c.Last.Conditions); diff != "" {
 		t.Errorf("conditions of a settled system stay: -before, +after:\n%s", diff)
 	}
 	if diff := cmp.Diff(generations, generationsOf(c)); diff != "" {
 		t.Errorf("objects of a settled system stay: -before, +after:\n%s", diff)
 	}
-	if len(c.last.Events) > 0 || c.last.TTL != 30e9 {
-		t.Errorf("a settled system has no events and is looked at every 30 s, got %v and %s", c.last.Events, c.last.TTL)
+	if len(c.Last.Events) > 0 || c.Last.TTL != 30e9 {
+		t.Errorf("a settled system has no events and is looked at every 30 s, got %v and %s", c.Last.Events, c.Last.TTL)
 	}
 }
 
@@ -199,8 +199,8 @@ func TestRefusedSpecChangesNothing(t *testing.T) {
 				if diff := cmp.Diff(before, generationsOf(c)); diff != "" {
 					t.Errorf("\n%s\n%s: nothing is created or changed: -before, +after:\n%s", tc.reason, start, diff)
 				}
-				if c.last.Ready != (start == "running") {
-					t.Errorf("\n%s\n%s: ready is %t", tc.reason, start, c.last.Ready)
+				if c.Last.Ready != (start == "running") {
+					t.Errorf("\n%s\n%s: ready is %t", tc.reason, start, c.Last.Ready)
 				}
 			}
 		})
@@ -246,22 +246,22 @@ func TestSecretChangeRestartsItsReaders(t *testing.T) {
 		t.Errorf("only the sysdb reads the credentials of Postgres, and the completed Job is frozen: -want, +got:\n%s", diff)
 	}
 	before = after
-	delete(c.others, "Secret/pg")
+	delete(c.Objects, "Secret/pg")
 	c.pass()
 	if diff := cmp.Diff(before, generationsOf(c)); diff != "" {
 		t.Errorf("a Secret that is gone rolls nothing: -before, +after:\n%s", diff)
 	}
-	if got := c.condition(finding.PostgresReady); got.Reason != finding.SecretNotFound || !c.last.Ready {
-		t.Errorf("it is told, and the system goes on running: got %+v, ready %t", got, c.last.Ready)
+	if got := c.condition(finding.PostgresReady); got.Reason != finding.SecretNotFound || !c.Last.Ready {
+		t.Errorf("it is told, and the system goes on running: got %+v, ready %t", got, c.Last.Ready)
 	}
 }
 
-func roles(c *cluster) []string { return slices.Sorted(maps.Keys(c.observed)) }
+func roles(c *cluster) []string { return slices.Sorted(maps.Keys(c.Resources())) }
 
 // generationsOf the objects by role: what changes and what stays.
 func generationsOf(c *cluster) map[string]int64 {
 	out := map[string]int64{}
-	for role, object := range c.observed {
+	for role, object := range c.Resources() {
 		out[role] = object.GetGeneration()
 	}
 	return out
@@ -277,7 +277,7 @@ func TestConfigMapIsUpdatedBeforePods(t *testing.T) {
 	config, set := "configmap-rust-log-service-config", workloadRole(chart.LogService)
 	before := c.template(set)
 	c.pass()
-	data, _, _ := unstructured.NestedString(c.observed[config].Object, "data", "config.yaml")
+	data, _, _ := unstructured.NestedString(c.Resource(config).Object, "data", "config.yaml")
 	if !strings.Contains(data, `bucket: "other"`) || c.template(set) != before {
 		t.Errorf("first the file, while no Pod starts")
 	}
@@ -289,13 +289,13 @@ func TestConfigMapIsUpdatedBeforePods(t *testing.T) {
 
 func TestOpenCircuitBreakerShortensTTL(t *testing.T) {
 	c := running(t, "52ce844")
-	status := c.xr["status"].(map[string]any)
+	status := c.XR.Object["status"].(map[string]any)
 	status["conditions"] = append(status["conditions"].([]any), map[string]any{
 		"type": "Responsive", "status": "False", "reason": "WatchCircuitOpen", "lastTransitionTime": "2026-11-01T00:00:00Z",
 	})
 	c.pass()
-	if c.last.TTL != 10*time.Second {
-		t.Errorf("the next reconciliation does not come by an event, got a time to live of %s", c.last.TTL)
+	if c.Last.TTL != 10*time.Second {
+		t.Errorf("the next reconciliation does not come by an event, got a time to live of %s", c.Last.TTL)
 	}
 }
 
@@ -315,8 +315,8 @@ func TestReadyPodsAreInMemberList(t *testing.T) {
 		if got.Reason != finding.ComponentsStarting || !strings.Contains(got.Message, "MemberList rust-log-service-memberlist lacks a ready Pod") {
 			t.Errorf("it says what is waited for, got %+v", got)
 		}
-		if got := c.replicas(workloadRole(chart.QueryService)); got != 2 || c.last.TTL != 3*time.Second {
-			t.Errorf("the workers wait for the log, got %d replicas, the next reconciliation in %s", got, c.last.TTL)
+		if got := c.replicas(workloadRole(chart.QueryService)); got != 2 || c.Last.TTL != 3*time.Second {
+			t.Errorf("the workers wait for the log, got %d replicas, the next reconciliation in %s", got, c.Last.TTL)
 		}
 		c.listMembers()
 		c.pass()
@@ -336,22 +336,22 @@ func TestReadyPodsAreInMemberList(t *testing.T) {
 				of, _ := distributed.Versions()[1].Component(component)
 				c.unlist(of.MemberList)
 				c.pass()
-				if got := c.condition(finding.ServerReady); c.last.Ready == waits || strings.Contains(got.Message, of.MemberList) != waits {
-					t.Errorf("ready is %t, %+v", c.last.Ready, got)
+				if got := c.condition(finding.ServerReady); c.Last.Ready == waits || strings.Contains(got.Message, of.MemberList) != waits {
+					t.Errorf("ready is %t, %+v", c.Last.Ready, got)
 				}
 				// The repair ends the wait, once.
 				c.after(180 * time.Second)
 				if got := c.condition(finding.Repaired); got.Reason != finding.SysdbLeaderLost {
 					t.Fatalf("the sysdb is restarted, got %+v", got)
 				}
-				c.rollOut(c.observed[workloadRole(chart.SysDB)])
+				c.rollOut(c.Resource(workloadRole(chart.SysDB)))
 				c.unlist(of.MemberList)
 				c.after(180 * time.Second)
 				if got := c.condition(finding.ServerReady); strings.HasSuffix(got.Message, "kubectl rollout restart deployment/sysdb -n vectors") != waits {
 					t.Errorf("a restart that did not help is told, got %+v", got)
 				}
 				c.listMembers()
-				if c.after(time.Second); !c.last.Ready {
+				if c.after(time.Second); !c.Last.Ready {
 					t.Errorf("the list is complete, got %+v", c.condition(finding.ServerReady))
 				}
 			})
@@ -361,13 +361,13 @@ func TestReadyPodsAreInMemberList(t *testing.T) {
 
 // unlist all members, as they are unknown to a sysdb that leads no more.
 func (c *cluster) unlist(list string) {
-	_ = unstructured.SetNestedSlice(c.others["MemberList/"+list].Object, []any{}, "spec", "members")
+	_ = unstructured.SetNestedSlice(c.Objects["MemberList/"+list].Object, []any{}, "spec", "members")
 }
 
 func TestImagesPinnedByWebhookGetReady(t *testing.T) {
 	skip.Slow(t)
 	c := newCluster(t, "93652ec")
-	c.admit = func(object *unstructured.Unstructured) {
+	c.Admit = func(object *unstructured.Unstructured) {
 		path := []string{"spec", "template", "spec", "containers"}
 		containers, found, _ := unstructured.NestedSlice(object.Object, path...)
 		if !found || object.GetKind() == "Job" {
@@ -382,7 +382,7 @@ func TestImagesPinnedByWebhookGetReady(t *testing.T) {
 	for _, version := range []string{"93652ec", "52ce844"} {
 		c.spec()["version"] = version
 		for range 20 {
-			if c.pass(); c.last.Ready && c.status().Version == version {
+			if c.pass(); c.Last.Ready && c.status().Version == version {
 				break
 			}
 			if c.status().Version == version {
@@ -390,8 +390,8 @@ func TestImagesPinnedByWebhookGetReady(t *testing.T) {
 			}
 			c.settle()
 		}
-		if !c.last.Ready || c.status().Version != version {
-			t.Errorf("ready %t, version %q, %+v", c.last.Ready, c.status().Version, c.condition(finding.ServerReady))
+		if !c.Last.Ready || c.status().Version != version {
+			t.Errorf("ready %t, version %q, %+v", c.Last.Ready, c.status().Version, c.condition(finding.ServerReady))
 		}
 	}
 }

@@ -19,11 +19,11 @@ func TestNewSettingsWaitForRestart(t *testing.T) {
 	c := running(t, "52ce844")
 	managed(t, c, workloadRole(chart.LogService), otherRelease(t), nil)
 	const config = "configmap-rust-log-service-config"
-	current, earlier := c.observed[config].Object["data"], map[string]any{"config.yaml": "earlier"}
+	current, earlier := c.Resource(config).Object["data"], map[string]any{"config.yaml": "earlier"}
 	managed(t, c, config, func(intent *unstructured.Unstructured) { intent.Object["data"] = earlier }, nil)
 	state := func() []any {
 		restarted := len(c.converge())
-		return []any{restarted, c.last.Ready, c.condition(finding.RestartPending).Reason, c.observed[config].Object["data"]}
+		return []any{restarted, c.Last.Ready, c.condition(finding.RestartPending).Reason, c.Resource(config).Object["data"]}
 	}
 	if diff := cmp.Diff([]any{0, true, finding.SettingsOutdated, earlier}, state()); diff != "" {
 		t.Errorf("after the upgrade: -want, +got:\n%s", diff)
@@ -44,7 +44,7 @@ func TestBindingsFollowAccounts(t *testing.T) {
 	c.spec()["profile"] = "Production"
 	bound := func() string {
 		accounts := sets.New[string]()
-		for _, object := range c.observed {
+		for _, object := range c.Resources() {
 			for _, subject := range *reconcile.Convert[[]rbacv1.Subject](object.Object["subjects"]) {
 				accounts.Insert(subject.Name)
 			}
@@ -53,7 +53,7 @@ func TestBindingsFollowAccounts(t *testing.T) {
 	}
 	got := []string{bound()}
 	for _, account := range []string{"a", "b", ""} {
-		c.xr["spec"].(map[string]any)["serviceAccountName"] = account
+		c.XR.Object["spec"].(map[string]any)["serviceAccountName"] = account
 		c.pass()
 		c.pass() // The first one can wait for the NetworkPolicy.
 		got = append(got, bound())

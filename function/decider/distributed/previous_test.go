@@ -12,6 +12,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/decider/distributed/chart"
 	"github.com/function-chroma/function-chroma/function/shared/previous"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/model"
 )
 
 const manager = previous.ManagerPrefix + "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
@@ -19,14 +20,15 @@ const manager = previous.ManagerPrefix + "0123456789abcdef0123456789abcdef012345
 // managed gives an object as the API server keeps it: with a record of who applied which field.
 func managed(t *testing.T, c *cluster, role string, change func(*unstructured.Unstructured), hand func(*unstructured.Unstructured)) {
 	t.Helper()
-	s, err := store.New(store.Config{Now: func() time.Time { return c.now }})
+	s, err := store.New(store.Config{Now: func() time.Time { return c.Now }})
 	if err != nil {
 		t.Fatal(err)
 	}
-	intent := c.observed[role].DeepCopy()
+	intent := c.Resource(role).DeepCopy()
 	status := intent.Object["status"]
 	delete(intent.Object, "status")
 	intent.SetGeneration(0)
+	intent.SetUID("")
 	change(intent)
 	live, err := s.Apply(intent, store.Options{Actor: "crossplane", Manager: manager})
 	if err != nil {
@@ -41,8 +43,8 @@ func managed(t *testing.T, c *cluster, role string, change func(*unstructured.Un
 	}
 	live = live.DeepCopy()
 	live.Object["status"] = status
-	live.SetGeneration(c.observed[role].GetGeneration())
-	c.observed[role] = live
+	live.SetGeneration(c.Resource(role).GetGeneration())
+	c.Put(live)
 }
 
 func container(t *testing.T, object *unstructured.Unstructured) map[string]any {
@@ -75,10 +77,10 @@ func TestNewReleaseRestartsNothing(t *testing.T) {
 			for range 2 {
 				c.pass()
 			}
-			if container(t, c.observed[role])["terminationMessagePolicy"] != "FallbackToLogsOnError" {
+			if container(t, c.Resource(role))["terminationMessagePolicy"] != "FallbackToLogsOnError" {
 				t.Fatal("the template of the other release stays")
 			}
-			if !c.last.Ready {
+			if !c.Last.Ready {
 				t.Errorf("and the system is ready")
 			}
 			c.spec()["objectStorage"].(map[string]any)["s3"].(map[string]any)["bucket"] = "other"
@@ -87,7 +89,7 @@ func TestNewReleaseRestartsNothing(t *testing.T) {
 				c.pass()
 				c.settle()
 			}
-			if _, there := container(t, c.observed[role])["terminationMessagePolicy"]; there {
+			if _, there := container(t, c.Resource(role))["terminationMessagePolicy"]; there {
 				t.Errorf("with something new of the user the new template is taken")
 			}
 		})
@@ -114,8 +116,8 @@ func TestKeptWorkQueueIsRestarted(t *testing.T) {
 	c.spec()["version"] = "0123456"
 	c.pass()
 	c.after(180 * time.Second)
-	if c.replicas(role) != 0 || !strings.Contains(c.observed[role].GetAnnotations()["chroma.chromadotnet.org/restarted-at"], "12:03:00Z") {
-		t.Errorf("got %d replicas, annotations %v", c.replicas(role), c.observed[role].GetAnnotations())
+	if c.replicas(role) != 0 || !strings.Contains(c.Resource(role).GetAnnotations()["chroma.chromadotnet.org/restarted-at"], "12:03:00Z") {
+		t.Errorf("got %d replicas, annotations %v", c.replicas(role), c.Resource(role).GetAnnotations())
 	}
 }
 
@@ -125,17 +127,17 @@ func TestObjectsOfOtherStepsAreLeftOut(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c := running(t, "52ce844")
 			other := c.add("s3.aws.upbound.io/v1beta1", "Bucket", "vectors", map[string]any{"spec": map[string]any{"forProvider": map[string]any{"region": "eu"}}})
-			c.observed["bucket"] = other
+			c.Refs["bucket"] = model.Key(other)
 			other.SetAnnotations(map[string]string{"crossplane.io/external-name": "of-before"})
 			// Ours, although a user took the label off, and of a version that this release does not know.
-			c.observed["service-sysdb"].SetLabels(nil)
-			c.observed["job-sysdb-migration-fffffff"] = c.add("batch/v1", "Job", "sysdb-migration-fffffff", nil)
+			c.Resource("service-sysdb").SetLabels(nil)
+			c.Refs["job-sysdb-migration-fffffff"] = model.Key(c.add("batch/v1", "Job", "sysdb-migration-fffffff", nil))
 			later := c.add("v1", "ConfigMap", "of-a-later-version", nil)
 			later.SetLabels(map[string]string{v1alpha1.LabelChroma: "demo"})
-			c.observed["configmap-of-a-later-version"] = later
+			c.Refs["configmap-of-a-later-version"] = model.Key(later)
 			c.spec()["version"] = version
 			c.held[workloadRole(chart.SysDB)] = true
-			request := c.request(c.last.Requirements)
+			request := c.Request(c.Last.Requirements)
 			answer, err := distributed.Decide(request, c.checks)
 			if err != nil {
 				t.Fatal(err)

@@ -30,7 +30,7 @@ func order() [][]string {
 
 // ready says that a workload runs its template on all replicas.
 func (c *cluster) ready(role string) bool {
-	object := c.observed[role]
+	object := c.Resource(role)
 	if object == nil {
 		return false
 	}
@@ -48,7 +48,7 @@ func TestTiersKeepTheirOrder(t *testing.T) {
 		c := newCluster(t, rapid.SampledFrom([]string{"93652ec", "52ce844"}).Draw(rt, "version"))
 		seen := map[string]bool{}
 		for range rapid.IntRange(3, 12).Draw(rt, "passes") {
-			c.lost = nil
+			c.Lost = nil
 			switch rapid.IntRange(0, 10).Draw(rt, "action") {
 			case 0:
 				c.spec()["version"] = rapid.SampledFrom([]string{"93652ec", "52ce844", "0123456"}).Draw(rt, "version")
@@ -65,25 +65,25 @@ func TestTiersKeepTheirOrder(t *testing.T) {
 				}
 				c.checks.ObjectStorage = result
 			case 5:
-				c.now = c.now.Add(time.Duration(rapid.IntRange(1, 300).Draw(rt, "seconds")) * time.Second)
+				c.Now = c.Now.Add(time.Duration(rapid.IntRange(1, 300).Draw(rt, "seconds")) * time.Second)
 			case 6:
 				seed := rapid.Uint32().Draw(rt, "seed")
-				c.lost = func(role string) bool { return crc32.Update(seed, crc32.IEEETable, []byte(role))%2 == 0 }
+				c.Lost = func(role string) bool { return crc32.Update(seed, crc32.IEEETable, []byte(role))%2 == 0 }
 			default:
-				roles := slices.Sorted(maps.Keys(c.observed))
+				roles := slices.Sorted(maps.Keys(c.Resources()))
 				if len(roles) > 0 {
 					c.settleOne(rapid.SampledFrom(roles).Draw(rt, "role"))
 				}
 			}
 			c.checkedPass(rt, seen)
 		}
-		c.lost = nil
+		c.Lost = nil
 		c.spec()["version"] = "52ce844"
 		c.secret("pg", map[string]string{"username": "chroma", "password": "a"})
 		c.checks.ObjectStorage = finding.Finding{Reason: finding.CheckPassed}
 		for range 20 {
 			c.settle()
-			if c.checkedPass(rt, seen); c.last.Ready && len(c.observed) == 66 {
+			if c.checkedPass(rt, seen); c.Last.Ready && len(c.Resources()) == 66 {
 				break
 			}
 			// A user runs the command of the condition.
@@ -94,8 +94,8 @@ func TestTiersKeepTheirOrder(t *testing.T) {
 				c.allowDataChange()
 			}
 		}
-		if !c.last.Ready || len(c.observed) != 66 {
-			rt.Errorf("without failures the system settles: %d objects, %+v", len(c.observed), c.last.Conditions)
+		if !c.Last.Ready || len(c.Resources()) != 66 {
+			rt.Errorf("without failures the system settles: %d objects, %+v", len(c.Resources()), c.Last.Conditions)
 		}
 	})
 }
@@ -103,7 +103,7 @@ func TestTiersKeepTheirOrder(t *testing.T) {
 func (c *cluster) settleOne(role string) {
 	held := c.held
 	c.held = map[string]bool{}
-	for other := range c.observed {
+	for other := range c.Resources() {
 		c.held[other] = other != role
 	}
 	c.settle()
@@ -136,7 +136,7 @@ func (c *cluster) checkedPass(rt *rapid.T, seen map[string]bool) {
 			}
 		}
 	}
-	raw, err := json.Marshal(c.last)
+	raw, err := json.Marshal(c.Last)
 	if err != nil {
 		rt.Fatal(err)
 	}
@@ -152,7 +152,7 @@ func (c *cluster) template(role string) string {
 	if !c.has(role) {
 		return ""
 	}
-	spec := c.observed[role].Object["spec"].(map[string]any)
+	spec := c.Resource(role).Object["spec"].(map[string]any)
 	template := wire.Object(spec["template"])
 	if metadata, ok := template["metadata"].(map[string]any); ok {
 		if annotations, ok := metadata["annotations"].(map[string]any); ok {

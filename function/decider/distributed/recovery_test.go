@@ -18,20 +18,19 @@ import (
 // Nobody else deletes a Job that kubectl delete --cascade=orphan left, and its template cannot change.
 func TestOrphanedJobIsAdoptedUnchanged(t *testing.T) {
 	before := running(t, "52ce844")
-	orphan := before.observed[job]
+	orphan := before.Resource(job)
 	orphan.SetOwnerReferences(nil)
 
 	c := newCluster(t, "52ce844")
-	c.others["Job/orphan"] = orphan
+	c.Put(orphan)
 	for range 4 { // ServiceAccount, Roles, RoleBindings, Job.
 		c.pass()
 	}
 	if !c.has(job) || url(c) != url(before) {
 		t.Fatalf("the orphan is taken as it is, got %v", c.condition(finding.ServerReady))
 	}
-	delete(c.others, "Job/orphan")
 	for range 20 {
-		if c.pass(); c.last.Ready {
+		if c.pass(); c.Last.Ready {
 			return
 		}
 		c.settle()
@@ -44,7 +43,7 @@ func TestUpdateWithForeignConfigMapKey(t *testing.T) {
 	c := running(t, "93652ec")
 	c.spec()["version"] = "52ce844"
 	for range 20 {
-		for role, object := range c.observed {
+		for role, object := range c.Resources() {
 			if strings.HasPrefix(role, "configmap-") {
 				_ = unstructured.SetNestedField(object.Object, "of another user", "data", "notes")
 			}
@@ -65,7 +64,7 @@ func TestVersionWithoutMemberList(t *testing.T) {
 	for range 4 {
 		c.pass()
 		c.settle()
-		_ = unstructured.SetNestedSlice(c.others["MemberList/fn-consumer-memberlist"].Object, []any{}, "spec", "members")
+		_ = unstructured.SetNestedSlice(c.Objects["MemberList/fn-consumer-memberlist"].Object, []any{}, "spec", "members")
 	}
 	for range 5 {
 		c.after(time.Minute)
@@ -79,21 +78,21 @@ func TestWorkQueueStuckAfterRestart(t *testing.T) {
 	c := running(t, "52ce844")
 	role := workloadRole(chart.WorkQueue)
 	c.unready(role, workQueuePod)
-	_ = unstructured.SetNestedField(c.observed[role].Object, "after", "status", "updateRevision")
-	labels := c.others[workQueuePod].GetLabels()
+	_ = unstructured.SetNestedField(c.Resource(role).Object, "after", "status", "updateRevision")
+	labels := c.Objects[workQueuePod].GetLabels()
 	labels["controller-revision-hash"] = "before"
-	c.others[workQueuePod].SetLabels(labels)
+	c.Objects[workQueuePod].SetLabels(labels)
 	c.pass()
 	if got := c.condition(finding.ServerReady); got.Reason == finding.RolloutStuck {
 		t.Errorf("the repair comes by itself, got %+v", got)
 	}
-	at := c.now.Add(time.Minute).Format(time.RFC3339)
-	c.xr["status"].(map[string]any)["repairs"] = map[string]any{chart.WorkQueue: map[string]any{
-		"unreadySince": c.now.Format(time.RFC3339), "restarted": at, "reason": string(finding.WorkQueueRestarted),
+	at := c.Now.Add(time.Minute).Format(time.RFC3339)
+	c.XR.Object["status"].(map[string]any)["repairs"] = map[string]any{chart.WorkQueue: map[string]any{
+		"unreadySince": c.Now.Format(time.RFC3339), "restarted": at, "reason": string(finding.WorkQueueRestarted),
 	}}
-	annotations := c.observed[role].GetAnnotations()
+	annotations := c.Resource(role).GetAnnotations()
 	annotations[v1alpha1.Group+"/restarted-at"] = at
-	c.observed[role].SetAnnotations(annotations)
+	c.Resource(role).SetAnnotations(annotations)
 	c.pass()
 	if got := c.condition(finding.ServerReady); got.Reason != finding.RolloutStuck || !strings.Contains(got.Message, "kubectl delete pod work-queue-service-0 -n vectors") {
 		t.Errorf("it names the Pod and the command, got %+v", got)
@@ -105,45 +104,45 @@ func TestRefusedSpecIsReconciledEachMinute(t *testing.T) {
 	c.checks = distributed.Checks{}
 	c.spec()["version"] = "fffffff"
 	c.pass()
-	if got := c.last.TTL; got != time.Minute {
+	if got := c.Last.TTL; got != time.Minute {
 		t.Errorf("a refused spec waits for a user, got %s, %+v", got, c.condition(finding.ServerReady))
 	}
 }
 
 func TestXChromaWithoutClaim(t *testing.T) {
 	c := newCluster(t, "52ce844")
-	c.xr["kind"] = v1alpha1.KindXChroma
+	c.XR.Object["kind"] = v1alpha1.KindXChroma
 	for range 3 {
 		c.pass()
 	}
-	if got := c.condition(finding.ServerReady); got.Reason != finding.ClaimRequired || len(c.observed) > 0 {
+	if got := c.condition(finding.ServerReady); got.Reason != finding.ClaimRequired || len(c.Resources()) > 0 {
 		t.Errorf("nothing is composed, got %v, %+v", roles(c), got)
 	}
 }
 
 func TestDeletedAccountIsCreatedAgain(t *testing.T) {
 	c := running(t, "52ce844")
-	delete(c.observed, "serviceaccount-sysdb-serviceaccount")
-	before := len(c.observed)
+	delete(c.Objects, c.Refs["serviceaccount-sysdb-serviceaccount"])
+	before := len(c.Resources())
 	c.pass()
-	if len(c.observed) != before+1 || !c.last.Ready {
-		t.Errorf("the account is made again beside %d objects, got %d, %+v", before, len(c.observed), c.condition(finding.ServerReady))
+	if len(c.Resources()) != before+1 || !c.Last.Ready {
+		t.Errorf("the account is made again beside %d objects, got %d, %+v", before, len(c.Resources()), c.condition(finding.ServerReady))
 	}
 }
 
 func TestEventsOfClaimBackedXR(t *testing.T) {
 	c := running(t, "52ce844")
 	c.spec()["frontend"] = map[string]any{"replicas": 3}
-	c.synced("Unsynced resources: deployment-rust-frontend-service")
-	c.xr["kind"] = v1alpha1.KindXChroma
-	request := c.request(c.last.Requirements)
+	c.SetSynced("False", "Unsynced resources: deployment-rust-frontend-service")
+	c.XR.Object["kind"] = v1alpha1.KindXChroma
+	request := c.Request(c.Last.Requirements)
 	request.ClaimBacked = true
 	request.XR.SetNamespace("") // It is cluster-scoped.
 	answer, err := distributed.Decide(request, c.checks)
 	if err != nil {
 		t.Fatal(err)
 	}
-	c.last = answer
+	c.Last = answer
 	if got := c.condition(finding.UpgradeBlocked); !strings.Contains(got.Message, "kubectl events --for=xchroma.chroma.chromadotnet.org/demo -n default") {
 		t.Errorf("the command finds them, got %+v", got)
 	}
@@ -151,7 +150,7 @@ func TestEventsOfClaimBackedXR(t *testing.T) {
 
 func TestInvalidWriteWaitsForRetry(t *testing.T) {
 	c := running(t, "52ce844")
-	c.synced("Unsynced resources: role-lease-watcher, role-pod-watcher, and service-sysdb")
+	c.SetSynced("False", "Unsynced resources: role-lease-watcher, role-pod-watcher, and service-sysdb")
 	c.pass()
 	var got []string
 	for _, retry := range c.status().Retries {

@@ -10,15 +10,6 @@ import (
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
-// synced sets the condition by which Crossplane tells what it could not write.
-func (c *cluster) synced(message string) {
-	status := c.xr["status"].(map[string]any)
-	conditions, _ := status["conditions"].([]any)
-	status["conditions"] = append(conditions, map[string]any{
-		"type": "Synced", "status": "False", "reason": "ReconcileError", "message": message, "lastTransitionTime": "2026-11-01T00:00:00Z",
-	})
-}
-
 // Crossplane ends such a reconciliation before it writes the status.
 func TestRefusedWriteWaitsForItsRetry(t *testing.T) {
 	skip.Slow(t)
@@ -29,8 +20,8 @@ func TestRefusedWriteWaitsForItsRetry(t *testing.T) {
 	}
 	c.settle()
 	refuse := func() {
-		delete(c.observed, role)
-		c.synced(`cannot compose resources: cannot apply composed resource "deployment-sysdb": deployments.apps "sysdb" is forbidden: exceeded quota: few`)
+		delete(c.Objects, c.Refs[role])
+		c.SetSynced("False", `cannot compose resources: cannot apply composed resource "deployment-sysdb": deployments.apps "sysdb" is forbidden: exceeded quota: few`)
 	}
 	refuse()
 	c.pass()
@@ -71,10 +62,10 @@ func TestRefusedWriteWaitsForItsRetry(t *testing.T) {
 func TestInvalidWriteKeepsObject(t *testing.T) {
 	c := running(t, "52ce844")
 	c.spec()["frontend"] = map[string]any{"replicas": 3}
-	c.synced("Unsynced resources: deployment-rust-frontend-service, other")
+	c.SetSynced("False", "Unsynced resources: deployment-rust-frontend-service, other")
 	before := generationsOf(c)
 	c.pass()
-	if before["deployment-rust-frontend-service"] != generationsOf(c)["deployment-rust-frontend-service"] || len(c.observed) != 66 {
+	if before["deployment-rust-frontend-service"] != generationsOf(c)["deployment-rust-frontend-service"] || len(c.Resources()) != 66 {
 		t.Errorf("the observed objects stay until the next try")
 	}
 	if got := c.condition(finding.UpgradeBlocked); got.Reason != finding.WriteRefused || !strings.Contains(got.Message, "kubectl events --for=chroma.chroma.chromadotnet.org/demo -n vectors") {
@@ -85,10 +76,9 @@ func TestInvalidWriteKeepsObject(t *testing.T) {
 func TestRefusedAccountInTakenNamespace(t *testing.T) {
 	c := newCluster(t, "52ce844")
 	c.pass()
-	delete(c.observed, "serviceaccount-sysdb-serviceaccount")
 	account := c.add("v1", "ServiceAccount", "sysdb-serviceaccount", nil)
 	account.SetOwnerReferences(ownedBy("Chroma", "other", "2"))
-	c.synced("Unsynced resources: serviceaccount-sysdb-serviceaccount")
+	c.SetSynced("False", "Unsynced resources: serviceaccount-sysdb-serviceaccount")
 	for _, wait := range []time.Duration{time.Second, 20 * time.Second, time.Hour} {
 		c.after(wait)
 		if got := c.condition(finding.ServerReady); got.Reason != finding.DistributedNamespaceTaken {
@@ -97,8 +87,8 @@ func TestRefusedAccountInTakenNamespace(t *testing.T) {
 		if got := c.condition(finding.UpgradeBlocked); got.Reason != finding.NotBlocked {
 			t.Errorf("after %s nothing is written that could be refused, got %+v", wait, got)
 		}
-		if c.last.TTL != 10*time.Second {
-			t.Errorf("after %s the next reconciliation comes in %s", wait, c.last.TTL)
+		if c.Last.TTL != 10*time.Second {
+			t.Errorf("after %s the next reconciliation comes in %s", wait, c.Last.TTL)
 		}
 	}
 	if retries := c.status().Retries; len(retries) > 0 {
@@ -109,7 +99,7 @@ func TestRefusedAccountInTakenNamespace(t *testing.T) {
 func TestRefusedWriteOfLaterTier(t *testing.T) {
 	c := running(t, "52ce844")
 	c.spec()["queryService"] = map[string]any{"replicas": 3}
-	c.synced(`cannot compose resources: cannot apply composed resource "statefulset-query-service": exceeded quota: few`)
+	c.SetSynced("False", `cannot compose resources: cannot apply composed resource "statefulset-query-service": exceeded quota: few`)
 	c.pass()
 	if got := c.condition(finding.UpgradeBlocked); got.Reason != finding.WriteRefused {
 		t.Fatalf("its tier is reached, got %+v", got)
@@ -122,8 +112,8 @@ func TestRefusedWriteOfLaterTier(t *testing.T) {
 				t.Errorf("after %s it waits for the log: got %+v", wait, got)
 			}
 		}
-		if c.last.TTL != 3*time.Second {
-			t.Errorf("after %s the next reconciliation comes in %s", wait, c.last.TTL)
+		if c.Last.TTL != 3*time.Second {
+			t.Errorf("after %s the next reconciliation comes in %s", wait, c.Last.TTL)
 		}
 	}
 	if retries := c.status().Retries; len(retries) > 0 {

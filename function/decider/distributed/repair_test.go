@@ -20,19 +20,19 @@ import (
 const workQueuePod = "Pod/work-queue-service-0"
 
 func (c *cluster) replicas(role string) int {
-	value, _, _ := unstructured.NestedFieldNoCopy(c.observed[role].Object, "spec", "replicas")
+	value, _, _ := unstructured.NestedFieldNoCopy(c.Resource(role).Object, "spec", "replicas")
 	return int(value.(float64))
 }
 
 // unready makes a workload and its Pod not ready.
 func (c *cluster) unready(role, pod string) {
-	_ = unstructured.SetNestedField(c.observed[role].Object, float64(0), "status", "readyReplicas")
-	_ = unstructured.SetNestedField(c.observed[role].Object, float64(0), "status", "availableReplicas")
-	_ = unstructured.SetNestedSlice(c.others[pod].Object, []any{map[string]any{"type": "Ready", "status": "False"}}, "status", "conditions")
+	_ = unstructured.SetNestedField(c.Resource(role).Object, float64(0), "status", "readyReplicas")
+	_ = unstructured.SetNestedField(c.Resource(role).Object, float64(0), "status", "availableReplicas")
+	_ = unstructured.SetNestedSlice(c.Objects[pod].Object, []any{map[string]any{"type": "Ready", "status": "False"}}, "status", "conditions")
 }
 
 func (c *cluster) after(d time.Duration) {
-	c.now = c.now.Add(d)
+	c.Now = c.Now.Add(d)
 	c.pass()
 }
 
@@ -45,8 +45,8 @@ func TestWorkQueueRestartsOncePerIncident(t *testing.T) {
 	if c.replicas(role) != 1 || c.condition(finding.Repaired).Status != metav1.ConditionFalse {
 		t.Fatalf("nothing is repaired before 180 s")
 	}
-	if c.last.TTL != time.Second {
-		t.Errorf("the next reconciliation comes when the time is up, got %s", c.last.TTL)
+	if c.Last.TTL != time.Second {
+		t.Errorf("the next reconciliation comes when the time is up, got %s", c.Last.TTL)
 	}
 	c.after(time.Second)
 	if c.replicas(role) != 0 {
@@ -61,19 +61,19 @@ func TestWorkQueueRestartsOncePerIncident(t *testing.T) {
 	if c.replicas(role) != 0 {
 		t.Fatalf("its Pod is still there")
 	}
-	c.observed[role].Object["status"] = map[string]any{"observedGeneration": c.observed[role].GetGeneration(), "replicas": 0}
+	c.Resource(role).Object["status"] = map[string]any{"observedGeneration": c.Resource(role).GetGeneration(), "replicas": 0}
 	c.after(time.Second)
 	if c.replicas(role) != 0 {
 		t.Fatalf("the StatefulSet says that its Pod is gone, and the Pod is still there")
 	}
-	delete(c.others, workQueuePod)
+	delete(c.Objects, workQueuePod)
 	c.after(time.Second)
 	if c.replicas(role) != 1 {
 		t.Fatalf("with its Pod gone the work queue gets another")
 	}
 
 	// The new Pod does not get ready either.
-	c.rollOut(c.observed[role])
+	c.rollOut(c.Resource(role))
 	c.unready(role, workQueuePod)
 	c.after(time.Second)
 	c.after(time.Hour)
@@ -86,9 +86,9 @@ func TestWorkQueueRestartsOncePerIncident(t *testing.T) {
 	}
 
 	// It heals, and falls ill again.
-	c.rollOut(c.observed[role])
+	c.rollOut(c.Resource(role))
 	c.after(time.Second)
-	if !c.last.Ready || c.status().Repairs[chart.WorkQueue].UnreadySince != nil {
+	if !c.Last.Ready || c.status().Repairs[chart.WorkQueue].UnreadySince != nil {
 		t.Fatalf("the incident is over: %+v, %+v", c.status().Repairs, c.condition(finding.ServerReady))
 	}
 	c.unready(role, workQueuePod)
@@ -125,39 +125,39 @@ func TestSysdbRestartsOncePerIncident(t *testing.T) {
 	skip.Slow(t)
 	c := running(t, "52ce844")
 	role := workloadRole(chart.SysDB)
-	generation := c.observed[role].GetGeneration()
-	list := c.others["MemberList/fn-consumer-memberlist"]
+	generation := c.Resource(role).GetGeneration()
+	list := c.Objects["MemberList/fn-consumer-memberlist"]
 	lose := func() {
 		_ = unstructured.SetNestedSlice(list.Object, []any{map[string]any{"member_id": "fn-consumer-of-before"}}, "spec", "members")
 	}
 	lose()
 	c.pass()
-	if !c.last.Ready || c.last.TTL != 30*time.Second {
-		t.Errorf("all is ready, and looked at every 30 s, got ready %t and %s", c.last.Ready, c.last.TTL)
+	if !c.Last.Ready || c.Last.TTL != 30*time.Second {
+		t.Errorf("all is ready, and looked at every 30 s, got ready %t and %s", c.Last.Ready, c.Last.TTL)
 	}
 	c.after(155 * time.Second)
-	if c.last.TTL != 25*time.Second {
-		t.Errorf("the next reconciliation comes when the time is up, got %s", c.last.TTL)
+	if c.Last.TTL != 25*time.Second {
+		t.Errorf("the next reconciliation comes when the time is up, got %s", c.Last.TTL)
 	}
 	c.after(24 * time.Second)
-	if c.observed[role].GetGeneration() != generation {
+	if c.Resource(role).GetGeneration() != generation {
 		t.Fatal("nothing is repaired before 180 s")
 	}
 	c.after(time.Second)
-	annotations, _, _ := unstructured.NestedStringMap(c.observed[role].Object, "spec", "template", "metadata", "annotations")
+	annotations, _, _ := unstructured.NestedStringMap(c.Resource(role).Object, "spec", "template", "metadata", "annotations")
 	if at := annotations["chroma.chromadotnet.org/restarted-at"]; at != "2026-11-01T12:03:00Z" {
 		t.Fatalf("the sysdb, a Deployment, is restarted by an annotation of its template, got %q", at)
 	}
 	if got := c.condition(finding.Repaired); got.Reason != finding.SysdbLeaderLost || !strings.Contains(got.Message, "2026-11-01T12:03:00Z") {
 		t.Errorf("Repaired: got %+v", got)
 	}
-	generation = c.observed[role].GetGeneration()
-	c.rollOut(c.observed[role])
+	generation = c.Resource(role).GetGeneration()
+	c.rollOut(c.Resource(role))
 	lose() // It does not help.
 	for range 5 {
 		c.after(time.Hour)
 	}
-	if c.observed[role].GetGeneration() != generation {
+	if c.Resource(role).GetGeneration() != generation {
 		t.Error("once per incident, and the annotation stays")
 	}
 	c.listMembers()
@@ -165,7 +165,7 @@ func TestSysdbRestartsOncePerIncident(t *testing.T) {
 	lose()
 	c.after(time.Second)
 	c.after(180 * time.Second)
-	if c.observed[role].GetGeneration() == generation {
+	if c.Resource(role).GetGeneration() == generation {
 		t.Error("another incident has its own restart")
 	}
 }
@@ -173,17 +173,17 @@ func TestSysdbRestartsOncePerIncident(t *testing.T) {
 func TestSysdbRestartsOnlyWhenReady(t *testing.T) {
 	c := running(t, "52ce844")
 	role := workloadRole(chart.SysDB)
-	_ = unstructured.SetNestedSlice(c.others["MemberList/query-service-memberlist"].Object, []any{}, "spec", "members")
+	_ = unstructured.SetNestedSlice(c.Objects["MemberList/query-service-memberlist"].Object, []any{}, "spec", "members")
 	c.pass()
 	c.after(100 * time.Second)
 	c.unready(role, "Pod/sysdb-0")
 	c.after(time.Second)
-	c.rollOut(c.observed[role])
-	_ = unstructured.SetNestedSlice(c.others["MemberList/query-service-memberlist"].Object, []any{}, "spec", "members")
-	generation := c.observed[role].GetGeneration()
+	c.rollOut(c.Resource(role))
+	_ = unstructured.SetNestedSlice(c.Objects["MemberList/query-service-memberlist"].Object, []any{}, "spec", "members")
+	generation := c.Resource(role).GetGeneration()
 	c.after(time.Second)
 	c.after(100 * time.Second)
-	if c.observed[role].GetGeneration() != generation {
+	if c.Resource(role).GetGeneration() != generation {
 		t.Error("the sysdb has to be ready as long as the list lacks Pods")
 	}
 }
@@ -193,9 +193,9 @@ func TestRestartContinuesAfterLostStatus(t *testing.T) {
 	role := workloadRole(chart.WorkQueue)
 	c.unready(role, workQueuePod)
 	c.pass()
-	status := c.xr["status"]
+	status := c.XR.Object["status"]
 	c.after(180 * time.Second)
-	c.xr["status"] = status
+	c.XR.Object["status"] = status
 	for i := range 3 {
 		c.after(10 * time.Second)
 		if c.replicas(role) != 0 || !strings.Contains(c.condition(finding.Repaired).Message, "12:03:00Z") {
@@ -209,12 +209,12 @@ func TestStuckRolloutNamesPodAndCommand(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c := running(t, "52ce844")
 			role := workloadRole(name)
-			set := c.observed[role]
+			set := c.Resource(role)
 			pod := fmt.Sprintf("%s-0", set.GetName())
 			c.unready(role, "Pod/"+pod)
-			labels := c.others["Pod/"+pod].GetLabels()
+			labels := c.Objects["Pod/"+pod].GetLabels()
 			labels["controller-revision-hash"] = "before"
-			c.others["Pod/"+pod].SetLabels(labels)
+			c.Objects["Pod/"+pod].SetLabels(labels)
 			_ = unstructured.SetNestedField(set.Object, "after", "status", "updateRevision")
 			c.pass()
 			got := c.condition(finding.ServerReady)
@@ -229,7 +229,7 @@ func TestExitCode132IsExplained(t *testing.T) {
 	c := running(t, "52ce844")
 	role := workloadRole(chart.QueryService)
 	c.unready(role, "Pod/query-service-0")
-	_ = unstructured.SetNestedSlice(c.others["Pod/query-service-0"].Object, []any{map[string]any{
+	_ = unstructured.SetNestedSlice(c.Objects["Pod/query-service-0"].Object, []any{map[string]any{
 		"name": "query-service", "lastState": map[string]any{"terminated": map[string]any{"exitCode": int64(132)}},
 	}}, "status", "containerStatuses")
 	c.pass()
@@ -243,23 +243,23 @@ func TestStaleAddressInMemberList(t *testing.T) {
 	c := running(t, "52ce844")
 	role := workloadRole(chart.SysDB)
 	listed := func(address string) {
-		_ = unstructured.SetNestedField(c.others["Pod/query-service-0"].Object, "10.0.0.7", "status", "podIP")
-		list := c.others["MemberList/query-service-memberlist"]
+		_ = unstructured.SetNestedField(c.Objects["Pod/query-service-0"].Object, "10.0.0.7", "status", "podIP")
+		list := c.Objects["MemberList/query-service-memberlist"]
 		_ = unstructured.SetNestedSlice(list.Object, []any{
 			map[string]any{"member_id": "query-service-0", "member_ip": address}, map[string]any{"member_id": "query-service-1"},
 		}, "spec", "members")
 	}
-	generation := c.observed[role].GetGeneration()
+	generation := c.Resource(role).GetGeneration()
 	listed("10.0.0.7")
 	c.pass()
 	c.after(180 * time.Second)
-	if c.observed[role].GetGeneration() != generation {
+	if c.Resource(role).GetGeneration() != generation {
 		t.Fatal("a list with the Pod's address lacks nothing")
 	}
 	listed("10.0.0.6")
 	c.pass()
 	c.after(180 * time.Second)
-	if c.observed[role].GetGeneration() == generation {
+	if c.Resource(role).GetGeneration() == generation {
 		t.Errorf("nobody reaches the Pod by an address of before: the sysdb is restarted, got %+v", c.condition(finding.Repaired))
 	}
 }
@@ -267,15 +267,15 @@ func TestStaleAddressInMemberList(t *testing.T) {
 // forbidden pass: an admission policy refuses any change of a role with 403, and Crossplane ends such a reconciliation before the
 // status is written. True: the reconciliation was such a one.
 func (c *cluster) forbidden(role string) bool {
-	before, status := c.observed[role], wire.Object(c.xr["status"])
+	before, status := c.Resource(role), wire.Object(c.XR.Object["status"])
 	c.pass()
-	if c.observed[role].GetGeneration() == before.GetGeneration() {
+	if c.Resource(role).GetGeneration() == before.GetGeneration() {
 		return false
 	}
-	c.observed[role], c.xr["status"] = before, status
+	c.Objects[c.Refs[role]], c.XR.Object["status"] = before, status
 	conditions := slices.DeleteFunc(status["conditions"].([]any), func(of any) bool { return of.(map[string]any)["type"] == "Synced" })
 	status["conditions"] = conditions
-	c.synced(fmt.Sprintf(`cannot compose resources: cannot apply composed resource %q: the policy forbids it`, role))
+	c.SetSynced("False", fmt.Sprintf(`cannot compose resources: cannot apply composed resource %q: the policy forbids it`, role))
 	return true
 }
 
@@ -295,10 +295,10 @@ func TestRefusedRestartIsTriedAgain(t *testing.T) {
 		chart.SysDB: {
 			component: chart.SysDB,
 			fail: func(c *cluster) {
-				_ = unstructured.SetNestedSlice(c.others["MemberList/fn-consumer-memberlist"].Object, []any{}, "spec", "members")
+				_ = unstructured.SetNestedSlice(c.Objects["MemberList/fn-consumer-memberlist"].Object, []any{}, "spec", "members")
 			},
 			repaired: func(c *cluster) bool {
-				annotations, _, _ := unstructured.NestedStringMap(c.observed[workloadRole(chart.SysDB)].Object, "spec", "template", "metadata", "annotations")
+				annotations, _, _ := unstructured.NestedStringMap(c.Resource(workloadRole(chart.SysDB)).Object, "spec", "template", "metadata", "annotations")
 				return annotations[chart.AnnotationRestartedAt] != ""
 			},
 		},
@@ -311,7 +311,7 @@ func TestRefusedRestartIsTriedAgain(t *testing.T) {
 				c.spec()["version"] = version
 				tc.fail(c)
 				c.pass()
-				c.now = c.now.Add(180 * time.Second)
+				c.Now = c.Now.Add(180 * time.Second)
 				lost, last := 0, -2
 				for i := range 30 {
 					if c.forbidden(role) {
@@ -324,7 +324,7 @@ func TestRefusedRestartIsTriedAgain(t *testing.T) {
 					} else if got := c.condition(finding.UpgradeBlocked); spec == "" && got.Reason != finding.WriteRefused {
 						t.Fatalf("it is told that the API refuses it, got %+v", got)
 					}
-					c.now = c.now.Add(5 * time.Second)
+					c.Now = c.Now.Add(5 * time.Second)
 				}
 				if lost == 0 || lost > 15 {
 					t.Errorf("of 30 reconciliations %d end before the status is written", lost)
@@ -376,10 +376,10 @@ func TestFailedRestartNamesPodAndCommand(t *testing.T) {
 		if c.after(180 * time.Second); c.replicas(role) != 0 {
 			t.Fatal("it is restarted")
 		}
-		delete(c.others, workQueuePod)
-		c.observed[role].Object["status"] = map[string]any{"observedGeneration": c.observed[role].GetGeneration(), "replicas": 0}
+		delete(c.Objects, workQueuePod)
+		c.Resource(role).Object["status"] = map[string]any{"observedGeneration": c.Resource(role).GetGeneration(), "replicas": 0}
 		c.after(time.Second)
-		c.rollOut(c.observed[role])
+		c.rollOut(c.Resource(role))
 		c.unready(role, workQueuePod)
 	}
 	restart()
@@ -405,22 +405,22 @@ func TestFrontendsRestartAfterLostSysDB(t *testing.T) {
 		c.pass()
 		c.settle()
 		sysdb, frontend := workloadRole(chart.SysDB), workloadRole(chart.Frontend)
-		want := []int{int(c.observed[frontend].GetGeneration()), 3}
+		want := []int{int(c.Resource(frontend).GetGeneration()), 3}
 		c.loseSysDB()
 		c.after(10 * time.Minute)
-		c.rollOut(c.observed[sysdb])
-		created := c.now.Add(-time.Hour)
+		c.rollOut(c.Resource(sysdb))
+		created := c.Now.Add(-time.Hour)
 		if replaced {
-			created = c.now
+			created = c.Now
 			want[0]++
 		}
-		c.others["Pod/sysdb-0"].SetCreationTimestamp(metav1.NewTime(created))
+		c.Objects["Pod/sysdb-0"].SetCreationTimestamp(metav1.NewTime(created))
 		if c.pass().Ready == replaced {
 			t.Errorf("a new sysdb: %t, got %+v", replaced, c.condition(finding.ServerReady))
 		}
 		c.after(time.Minute)
 		c.settle()
-		if diff := cmp.Diff(want, []int{int(c.observed[frontend].GetGeneration()), c.replicas(frontend)}); diff != "" {
+		if diff := cmp.Diff(want, []int{int(c.Resource(frontend).GetGeneration()), c.replicas(frontend)}); diff != "" {
 			t.Errorf("a new sysdb: %t, generation and replicas of the frontends: -want, +got:\n%s", replaced, diff)
 		}
 	}
@@ -429,8 +429,8 @@ func TestFrontendsRestartAfterLostSysDB(t *testing.T) {
 // loseSysDB marks its Pod as Kubernetes does on a lost Node.
 func (c *cluster) loseSysDB() {
 	c.unready(workloadRole(chart.SysDB), "Pod/sysdb-0")
-	_ = unstructured.SetNestedSlice(c.others["Pod/sysdb-0"].Object, []any{
-		map[string]any{"type": "Ready", "status": "False", "lastTransitionTime": c.now.Format(time.RFC3339)},
+	_ = unstructured.SetNestedSlice(c.Objects["Pod/sysdb-0"].Object, []any{
+		map[string]any{"type": "Ready", "status": "False", "lastTransitionTime": c.Now.Format(time.RFC3339)},
 		map[string]any{"type": "ContainersReady", "status": "True"},
 	}, "status", "conditions")
 }
@@ -443,17 +443,17 @@ func TestCompactorsRestartWhenTheyCanStartAgain(t *testing.T) {
 		c.pass()
 		c.settle()
 		sysdb, compactors := workloadRole(chart.SysDB), workloadRole(chart.CompactionService)
-		before := c.observed[compactors].GetGeneration()
-		since := func() int { return int(c.observed[compactors].GetGeneration() - before) }
+		before := c.Resource(compactors).GetGeneration()
+		since := func() int { return int(c.Resource(compactors).GetGeneration() - before) }
 		c.loseSysDB()
 		c.unready(compactors, "Pod/compaction-service-0")
 		c.after(time.Minute)
-		c.rollOut(c.observed[sysdb])
-		c.others["Pod/sysdb-0"].SetCreationTimestamp(metav1.NewTime(c.now))
+		c.rollOut(c.Resource(sysdb))
+		c.Objects["Pod/sysdb-0"].SetCreationTimestamp(metav1.NewTime(c.Now))
 		c.pass()
 		c.after(away)
 		got := []int{since()}
-		c.rollOut(c.observed[compactors])
+		c.rollOut(c.Resource(compactors))
 		for range 2 {
 			c.after(time.Minute)
 			c.settle()

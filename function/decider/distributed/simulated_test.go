@@ -52,7 +52,7 @@ func simulate(t *testing.T) *simulated {
 // create a distributed Chroma.
 func (s *simulated) create(name, version string) {
 	s.t.Helper()
-	chroma := newCluster(s.t, version).xr
+	chroma := newCluster(s.t, version).XR.Object
 	chroma["metadata"] = map[string]any{"name": name, "namespace": simulator.Namespace}
 	if err := s.Apply(&unstructured.Unstructured{Object: chroma}); err != nil {
 		s.t.Fatal(err)

@@ -48,19 +48,19 @@ func TestAllowReset(t *testing.T) {
 	if got := c.condition(finding.ResetAllowed); got.Status != metav1.ConditionFalse {
 		t.Errorf("by default no client can delete all data, got %+v", got)
 	}
-	frontend, query := c.observed[workloadRole(chart.Frontend)].GetGeneration(), c.observed[workloadRole(chart.QueryService)].GetGeneration()
+	frontend, query := c.Resource(workloadRole(chart.Frontend)).GetGeneration(), c.Resource(workloadRole(chart.QueryService)).GetGeneration()
 	c.spec()["frontend"] = map[string]any{"allowReset": true}
 	c.pass()
 	if got := c.condition(finding.ResetAllowed); got.Status != metav1.ConditionTrue || got.Reason != finding.ResetEnabled {
 		t.Errorf("the condition warns, got %+v", got)
 	}
-	object := c.observed[workloadRole(chart.Frontend)]
+	object := c.Resource(workloadRole(chart.Frontend))
 	containers, _, _ := unstructured.NestedSlice(object.Object, "spec", "template", "spec", "containers")
 	variables := containers[0].(map[string]any)["env"].([]any)
 	if diff := cmp.Diff(map[string]any{"name": "CHROMA_ALLOW_RESET", "value": "true"}, variables[len(variables)-1]); diff != "" {
 		t.Errorf("the variable of the frontend: -want, +got:\n%s", diff)
 	}
-	if object.GetGeneration() == frontend || c.observed[workloadRole(chart.QueryService)].GetGeneration() != query {
+	if object.GetGeneration() == frontend || c.Resource(workloadRole(chart.QueryService)).GetGeneration() != query {
 		t.Error("the frontend restarts, and no other component does")
 	}
 }
@@ -74,7 +74,7 @@ func TestStoppedComponent(t *testing.T) {
 		c.settle()
 	}
 	c.pass()
-	if !c.last.Ready || c.condition(finding.MembersReady).Status != metav1.ConditionTrue {
-		t.Errorf("all replicas that the spec wants run, got %+v", c.last.Conditions)
+	if !c.Last.Ready || c.condition(finding.MembersReady).Status != metav1.ConditionTrue {
+		t.Errorf("all replicas that the spec wants run, got %+v", c.Last.Conditions)
 	}
 }

@@ -79,7 +79,7 @@ func TestRenewedAuthorityRestartsComponents(t *testing.T) {
 		c.converge()
 		restarted = append(restarted, !cmp.Equal(before, generationsOf(c)))
 	}
-	if diff := cmp.Diff([]bool{true, false, false, true}, restarted); diff != "" || !c.last.Ready {
-		t.Errorf("ready %t, -want, +got:\n%s", c.last.Ready, diff)
+	if diff := cmp.Diff([]bool{true, false, false, true}, restarted); diff != "" || !c.Last.Ready {
+		t.Errorf("ready %t, -want, +got:\n%s", c.Last.Ready, diff)
 	}
 }

@@ -50,7 +50,7 @@ func TestServerReadyExplainsPod(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c := running(t, "52ce844")
 			c.unready(workloadRole(chart.QueryService), "Pod/query-service-0")
-			c.others["Pod/query-service-0"].Object["status"] = tc.status
+			c.Objects["Pod/query-service-0"].Object["status"] = tc.status
 			c.pass()
 			got := c.condition(finding.ServerReady)
 			known := tc.fact == "" || slices.Contains(slices.Collect(maps.Values(got.Finding.Facts)), tc.fact)
@@ -66,11 +66,11 @@ func TestStuckRolloutHasConstantMessage(t *testing.T) {
 	c := running(t, "52ce844")
 	role := workloadRole(chart.LogService)
 	c.unready(role, "Pod/rust-log-service-0")
-	pod := c.others["Pod/rust-log-service-0"]
+	pod := c.Objects["Pod/rust-log-service-0"]
 	labels := pod.GetLabels()
 	labels["controller-revision-hash"] = "before"
 	pod.SetLabels(labels)
-	_ = unstructured.SetNestedField(c.observed[role].Object, "after", "status", "updateRevision")
+	_ = unstructured.SetNestedField(c.Resource(role).Object, "after", "status", "updateRevision")
 	say := func(words string, restarts int64) string {
 		_ = unstructured.SetNestedSlice(pod.Object, []any{map[string]any{
 			"name": "rust-log-service", "restartCount": restarts, "lastState": map[string]any{"terminated": map[string]any{"exitCode": int64(1), "message": words}},
@@ -93,9 +93,9 @@ func TestRestartWaitsForPodOnLostNode(t *testing.T) {
 	if c.replicas(role) != 0 {
 		t.Fatal("the work queue is restarted")
 	}
-	pod := c.others[workQueuePod]
+	pod := c.Objects[workQueuePod]
 	_ = unstructured.SetNestedField(pod.Object, "node-7", "spec", "nodeName")
-	deleted := metav1.NewTime(c.now.Add(30 * time.Second))
+	deleted := metav1.NewTime(c.Now.Add(30 * time.Second))
 	pod.SetDeletionTimestamp(&deleted)
 	c.after(40 * time.Second)
 	if got := c.condition(finding.ServerReady); got.Reason != finding.ComponentsStarting || !strings.Contains(got.Message, "when its old Pod is gone") {
@@ -119,31 +119,31 @@ func TestRefusedPodsAreReported(t *testing.T) {
 	c := running(t, "52ce844")
 	set, deployment := workloadRole(chart.QueryService), workloadRole(chart.Frontend)
 	gone := func(role, app string) {
-		for name, other := range c.others {
+		for name, other := range c.Objects {
 			if other.GetKind() == "Pod" && other.GetLabels()["app"] == app {
-				delete(c.others, name)
+				delete(c.Objects, name)
 			}
 		}
-		c.observed[role].Object["status"] = map[string]any{"observedGeneration": c.observed[role].GetGeneration()}
+		c.Resource(role).Object["status"] = map[string]any{"observedGeneration": c.Resource(role).GetGeneration()}
 		c.pass()
 	}
 	gone(set, "query-service")
 	if got := c.condition(finding.ServerReady); !strings.HasSuffix(got.Message, "It has no Pod yet.") || !fixes(got, "kubectl describe statefulset/query-service -n vectors") {
 		t.Errorf("a StatefulSet, got %+v", got)
 	}
-	c.rollOut(c.observed[set])
+	c.rollOut(c.Resource(set))
 	gone(deployment, "rust-frontend-service")
 	if got := c.condition(finding.ServerReady); !strings.HasSuffix(got.Message, "It has no Pod yet.") || !fixes(got, "kubectl describe deployment/rust-frontend-service -n vectors") {
 		t.Errorf("a Deployment, got %+v", got)
 	}
-	c.observed[deployment].Object["status"].(map[string]any)["conditions"] = []any{map[string]any{
+	c.Resource(deployment).Object["status"].(map[string]any)["conditions"] = []any{map[string]any{
 		"type": "ReplicaFailure", "status": "True", "reason": "FailedCreate", "message": "pods is forbidden: exceeded quota: few",
 	}}
 	c.pass()
 	if got := c.condition(finding.ServerReady); !strings.Contains(got.Message, "pods is forbidden: exceeded quota: few") {
 		t.Errorf("it has the words of the API, got %+v", got)
 	}
-	c.rollOut(c.observed[deployment])
+	c.rollOut(c.Resource(deployment))
 	c.spec()["postgres"].(map[string]any)["database"] = "other"
 	c.allowDataChange()
 	c.held[job] = true
@@ -159,14 +159,14 @@ func TestStartingPodIsNotStuck(t *testing.T) {
 	c := running(t, "52ce844")
 	role := workloadRole(chart.LogService)
 	c.unready(role, "Pod/rust-log-service-0")
-	pod := c.others["Pod/rust-log-service-0"]
+	pod := c.Objects["Pod/rust-log-service-0"]
 	pod.SetLabels(map[string]string{"app": "rust-log-service", "controller-revision-hash": "before"})
-	_ = unstructured.SetNestedField(c.observed[role].Object, "after", "status", "updateRevision")
+	_ = unstructured.SetNestedField(c.Resource(role).Object, "after", "status", "updateRevision")
 	for name, since := range map[string]func(){
-		"Starting": func() { pod.SetCreationTimestamp(metav1.NewTime(c.now)); pod.Object["status"] = map[string]any{} },
+		"Starting": func() { pod.SetCreationTimestamp(metav1.NewTime(c.Now)); pod.Object["status"] = map[string]any{} },
 		"NotReady": func() {
-			pod.SetCreationTimestamp(metav1.NewTime(c.now.Add(-time.Hour)))
-			pod.Object["status"] = map[string]any{"conditions": []any{map[string]any{"type": "Ready", "status": "False", "lastTransitionTime": c.now.Format(time.RFC3339)}}}
+			pod.SetCreationTimestamp(metav1.NewTime(c.Now.Add(-time.Hour)))
+			pod.Object["status"] = map[string]any{"conditions": []any{map[string]any{"type": "Ready", "status": "False", "lastTransitionTime": c.Now.Format(time.RFC3339)}}}
 		},
 	} {
 		since()
@@ -185,7 +185,7 @@ func TestStartingPodIsNotStuck(t *testing.T) {
 func TestLastLogLinesAreRedacted(t *testing.T) {
 	c := running(t, "52ce844")
 	c.unready(workloadRole(chart.SysDB), "Pod/sysdb-0")
-	c.others["Pod/sysdb-0"].Object["status"] = map[string]any{"containerStatuses": []any{map[string]any{"name": "sysdb", "lastState": map[string]any{
+	c.Objects["Pod/sysdb-0"].Object["status"] = map[string]any{"containerStatuses": []any{map[string]any{"name": "sysdb", "lastState": map[string]any{
 		"terminated": map[string]any{"exitCode": int64(1), "reason": "Error", "message": "--username=chroma --password=s3cret s3://AKIA:a/b+c@bucket"},
 	}}}}
 	c.pass()

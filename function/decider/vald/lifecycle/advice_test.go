@@ -8,6 +8,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/model"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -52,7 +53,7 @@ func TestAdviceKeepsServingVald(t *testing.T) {
 				"message": `exists and cannot be imported: release-name" must equal "new": current value is ` + tc.owner,
 			}})
 			want := []string{tc.want, "kubectl edit valdoperatorrelease my-vor -n search-prod"}
-			if diff := cmp.Diff(want, firstCommands(conditionOf(c.run(t), finding.ValdCompleted).Finding, 2)); diff != "" {
+			if diff := cmp.Diff(want, firstCommands(model.Condition(c.run(t), finding.ValdCompleted).Finding, 2)); diff != "" {
 				t.Errorf("-want, +got:\n%s", diff)
 			}
 		})
@@ -72,7 +73,7 @@ func TestOldIndexIsDeletedBeforeRestore(t *testing.T) {
 		"kubectl chroma check vor/my-vor -n search-prod",
 		"kubectl chroma restore latest --into vor/my-vor -n search-prod --overwrite",
 	}
-	if diff := cmp.Diff(want, firstCommands(conditionOf(c.run(t), finding.UpgradeBlocked).Finding, 5)); diff != "" {
+	if diff := cmp.Diff(want, firstCommands(model.Condition(c.run(t), finding.UpgradeBlocked).Finding, 5)); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
 	}
 }

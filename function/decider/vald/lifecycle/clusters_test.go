@@ -60,9 +60,9 @@ func (c clusters) vald(object *unstructured.Unstructured) (config, vald string) 
 	return config, cluster + "/" + protocol.Manifest(object).GetName()
 }
 
-// remove what a deleted Object has created, unless the provider may only observe it.
+// remove what a deleted Object has created, unless the provider may only observe it or a finalizer holds the Object.
 func (c clusters) remove(object *unstructured.Unstructured) {
-	if policies, _, _ := unstructured.NestedStringSlice(object.Object, "spec", "managementPolicies"); object.GetKind() == protocol.ObjectKind && len(policies) == 0 {
+	if policies, _, _ := unstructured.NestedStringSlice(object.Object, "spec", "managementPolicies"); object.GetKind() == protocol.ObjectKind && len(policies) == 0 && len(object.GetFinalizers()) == 0 {
 		_, vald := c.vald(object)
 		delete(c.valds, vald)
 	}
@@ -70,8 +70,8 @@ func (c clusters) remove(object *unstructured.Unstructured) {
 
 // provide is what provider-kubernetes does with the Objects: each is ready once its manifest was written. Those of others are left alone.
 func (c *crossplane) provide(others map[string]map[string]any) {
-	for _, name := range slices.Sorted(maps.Keys(c.objects)) {
-		object := c.objects[name]
+	for _, name := range slices.Sorted(maps.Keys(c.Objects)) {
+		object := c.Objects[name]
 		if object.GetKind() != "Object" || others[name] != nil {
 			continue
 		}
@@ -104,10 +104,10 @@ func (c *crossplane) provide(others map[string]map[string]any) {
 
 // lose the cluster that an Object leads to. The Object stays ready.
 func (c *crossplane) lose(name string) {
-	status, ok := c.objects[name].Object["status"].(map[string]any)
+	status, ok := c.Objects[name].Object["status"].(map[string]any)
 	if !ok {
 		status = map[string]any{"conditions": []any{map[string]any{"type": "Ready", "status": "False"}, nil}}
-		c.objects[name].Object["status"] = status
+		c.Objects[name].Object["status"] = status
 	}
 	status["conditions"].([]any)[1] = map[string]any{"type": "Synced", "status": "False"}
 }
@@ -115,8 +115,8 @@ func (c *crossplane) lose(name string) {
 // running Valds that are composed, as their operators report.
 func (c *crossplane) running() []string {
 	var out []string
-	for _, name := range slices.Sorted(maps.Values(c.refs)) {
-		if object := c.objects[name]; object != nil && object.GetDeletionTimestamp() == nil && reportOf(object).deployed() {
+	for _, name := range slices.Sorted(maps.Values(c.Refs)) {
+		if object := c.Objects[name]; object != nil && object.GetDeletionTimestamp() == nil && reportOf(object).deployed() {
 			out = append(out, name)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
+	"github.com/function-chroma/function-chroma/test/support/model"
 )
 
 func overlay(text string) *apiextensionsv1.JSON { return &apiextensionsv1.JSON{Raw: []byte(text)} }
@@ -24,13 +25,13 @@ func TestDeliveryWrapsValdReleaseInObject(t *testing.T) {
 			local := newCrossplane(object())
 			local.settle(t)
 			c := newCrossplane(object())
-			c.settings.DeliverObjects, c.settings.ProviderConfigName = true, tc.template
+			c.Settings.Vald.DeliverObjects, c.Settings.Vald.ProviderConfigName = true, tc.template
 			c.pass(t)
-			got := c.objects["Object/search-prod-green-a."+tc.want]
+			got := c.Objects["Object/search-prod-green-a."+tc.want]
 			if got == nil || len(c.names("Object")) != 4 || len(c.names("ValdRelease")) != 0 {
-				t.Fatalf("\n%s\nwant four Objects and no ValdRelease, got %v", tc.reason, c.refs)
+				t.Fatalf("\n%s\nwant four Objects and no ValdRelease, got %v", tc.reason, c.Refs)
 			}
-			manifest := sent(local.objects["ValdRelease/search-prod-green-a"])
+			manifest := model.Sent(local.Objects["ValdRelease/search-prod-green-a"])
 			manifest.SetOwnerReferences(nil)
 			manifest.SetUID("")
 			manifest.SetGeneration(0)
@@ -53,7 +54,7 @@ func TestDeliveryWrapsValdReleaseInObject(t *testing.T) {
 // TestCreationWaitsForDelivery: the Object alone says nothing about the other cluster.
 func TestCreationWaitsForDelivery(t *testing.T) {
 	c := newCrossplane(object())
-	c.settings.DeliverObjects = true
+	c.Settings.Vald.DeliverObjects = true
 	answer := c.settle(t)
 	if want := provisioned + " WaitingCreateVrs=Unknown/Progressing"; short(answer) != want || answer.Ready {
 		t.Errorf("want %s, got %s", want, short(answer))
@@ -70,7 +71,7 @@ func TestCreationWaitsForDelivery(t *testing.T) {
 // TestRefusedDeliveryIsReported: the Object stays ready when its last change did not arrive.
 func TestRefusedDeliveryIsReported(t *testing.T) {
 	c := newCrossplane(object())
-	c.settings.DeliverObjects = true
+	c.Settings.Vald.DeliverObjects = true
 	c.settle(t)
 	c.provide(nil)
 	c.settle(t)
@@ -83,13 +84,13 @@ func TestRefusedDeliveryIsReported(t *testing.T) {
 
 func TestForeignObjectIsNotTakenOver(t *testing.T) {
 	c := newCrossplane(object())
-	c.settings.DeliverObjects = true
+	c.Settings.Vald.DeliverObjects = true
 	c.put("{apiVersion: kubernetes.m.crossplane.io/v1alpha1, kind: Object, metadata: {name: search-prod-green-a.id-green-a, namespace: search-prod, labels: {vald.vdaas.org/managed-resource: ValdRelease}}, spec: {theirs: true}}")
 	answer := c.settle(t)
 	if want := provisioned + " WaitingCreateVrs=False/Failed"; short(answer) != want {
 		t.Errorf("want %s, got %s", want, short(answer))
 	}
-	if c.objects["Object/search-prod-green-a.id-green-a"].Object["spec"].(map[string]any)["theirs"] != true {
+	if c.Objects["Object/search-prod-green-a.id-green-a"].Object["spec"].(map[string]any)["theirs"] != true {
 		t.Errorf("it was taken over")
 	}
 	want := "failed: Object.kubernetes.m.crossplane.io search-prod-green-a.id-green-a already exists. The function did not create it and does not change it. " +
@@ -104,17 +105,17 @@ func TestForeignObjectIsNotTakenOver(t *testing.T) {
 func TestOrphanedResourcesAreAdopted(t *testing.T) {
 	for _, objects := range []bool{false, true} {
 		c := newCrossplane(object())
-		c.settings.DeliverObjects = objects
+		c.Settings.Vald.DeliverObjects = objects
 		c.settle(t)
 		c.provide(nil)
 		c.settle(t)
-		valds, refs := maps.Clone(c.clusters.valds), c.refs
-		for _, object := range c.objects {
+		valds, refs := maps.Clone(c.clusters.valds), c.Refs
+		for _, object := range c.Objects {
 			object.SetOwnerReferences(nil)
 		}
-		c.refs = map[string]string{}
-		delete(c.xr.Object, "status")
-		if answer := c.settle(t); short(answer) != atRest || !maps.Equal(refs, c.refs) {
+		c.Refs = map[string]string{}
+		delete(c.XR.Object, "status")
+		if answer := c.settle(t); short(answer) != atRest || !maps.Equal(refs, c.Refs) {
 			t.Errorf("with Objects: %v: want %s and the same resources, got %s: %s", objects, atRest, short(answer), answer.Conditions[1].Message)
 		}
 		if diff := cmp.Diff(valds, c.clusters.valds); diff != "" {
@@ -138,10 +139,10 @@ func TestStatusListsClusters(t *testing.T) {
 		v.Spec.VectorEngine.Vald.Overlay = overlay(`{"spec":{"agent":{"minReplicas":5}}}`)
 	})
 	c.settle(t)
-	c.objects["ValdRelease/search-prod-green-a"].Object["status"] = conditions("Initialized", "True", "Deployed", "True")
-	c.objects["ValdRelease/search-prod-blue-b"].Object["status"] = conditions("Initialized", "True")
-	c.objects["ValdRelease/search-prod-green-b"].Object["status"] = conditions("Deployed", "True", "ReleaseFailed", "True")
-	c.objects["ValdRelease/search-prod-blue-a"].Object["status"] = conditions("Deployed", "False")
+	c.Objects["ValdRelease/search-prod-green-a"].Object["status"] = conditions("Initialized", "True", "Deployed", "True")
+	c.Objects["ValdRelease/search-prod-blue-b"].Object["status"] = conditions("Initialized", "True")
+	c.Objects["ValdRelease/search-prod-green-b"].Object["status"] = conditions("Deployed", "True", "ReleaseFailed", "True")
+	c.Objects["ValdRelease/search-prod-blue-a"].Object["status"] = conditions("Deployed", "False")
 	c.settle(t)
 
 	cluster := func(name, role string, active, created bool, agents int64, deployed *bool) valdv1.ClusterStatus {

@@ -40,10 +40,10 @@ func TestCompletedMeansDeployed(t *testing.T) {
 		for _, objects := range []bool{false, true} {
 			t.Run(name+map[bool]string{false: "Here", true: "InOtherClusters"}[objects], func(t *testing.T) {
 				c := newCrossplane(object())
-				c.settings.DeliverObjects, c.clusters.reports = objects, tc.reports
+				c.Settings.Vald.DeliverObjects, c.clusters.reports = objects, tc.reports
 				c.settle(t)
 				c.provide(nil)
-				c.now = c.now.Add(tc.after)
+				c.Now = c.Now.Add(tc.after)
 				answer := c.settle(t)
 				if got := short(answer); got != provisioned+" WaitingCreateVrs=True/Succeeded "+tc.want || answer.Ready != strings.Contains(tc.want, "True") {
 					t.Fatalf("\n%s\nwant %s, got %s", tc.reason, tc.want, got)
@@ -65,9 +65,9 @@ func TestFailedInstallationIsRetried(t *testing.T) {
 		c := oneCluster(false)
 		c.clusters.reports = []any{map[string]any{"type": "ReleaseFailed", "status": "True", "reason": reason}}
 		annotations := func() map[string]string {
-			c.now = c.now.Add(time.Minute)
+			c.Now = c.Now.Add(time.Minute)
 			c.run(t)
-			return c.objects[onlyRelease].GetAnnotations()
+			return c.Objects[onlyRelease].GetAnnotations()
 		}
 		if before, after := annotations(), annotations(); maps.Equal(before, after) == want {
 			t.Errorf("%s: want a change within a minute: %t, got %v and then %v", reason, want, before, after)
@@ -83,11 +83,11 @@ func TestInstallationIsRetriedAfterOldVald(t *testing.T) {
 	c.clusters.reports = []any{map[string]any{"type": "ReleaseFailed", "status": "True", "reason": "InstallError"}}
 	c.edit(func(v *valdv1.ValdOperatorRelease) { v.Spec.Infrastructure[0].Clusters[0].Name = "next" })
 	c.settle(t)
-	before := c.objects[successor].GetAnnotations()
+	before := c.Objects[successor].GetAnnotations()
 	c.annotate(valdv1.AnnotationSwitchImmediately, "true")
 	c.settle(t)
-	if after := c.objects[successor].GetAnnotations(); c.objects[onlyRelease] != nil || maps.Equal(before, after) {
-		t.Errorf("want only the new ValdRelease with another annotation, got %v with %v", c.refs, after)
+	if after := c.Objects[successor].GetAnnotations(); c.Objects[onlyRelease] != nil || maps.Equal(before, after) {
+		t.Errorf("want only the new ValdRelease with another annotation, got %v with %v", c.Refs, after)
 	}
 }
 
@@ -118,17 +118,17 @@ func TestUninstallIsNoFailure(t *testing.T) {
 		want    string
 	}{
 		"Here": {"The function creates it again later.", false, func(c *crossplane) {
-			deleted(c.objects["ValdRelease/search-prod-green-a"].Object)
+			deleted(c.Objects["ValdRelease/search-prod-green-a"].Object)
 		}, " WaitingCreateVrs=False/Failed Completed=Unknown/Progressing"},
 		"InOtherCluster": {"provider-kubernetes creates it again later.", true, func(c *crossplane) {
-			manifest, _, _ := unstructured.NestedFieldNoCopy(c.objects["Object/search-prod-green-a.id-green-a"].Object, "status", "atProvider", "manifest")
+			manifest, _, _ := unstructured.NestedFieldNoCopy(c.Objects["Object/search-prod-green-a.id-green-a"].Object, "status", "atProvider", "manifest")
 			deleted(manifest.(map[string]any))
 		}, " WaitingCreateVrs=True/Succeeded Completed=Unknown/Progressing"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			c := newCrossplane(object())
-			c.settings.DeliverObjects = tc.objects
+			c.Settings.Vald.DeliverObjects = tc.objects
 			c.settle(t)
 			c.provide(nil)
 			c.settle(t)
@@ -146,14 +146,14 @@ func TestUninstallIsNoFailure(t *testing.T) {
 // TestProviderReadsReportEveryMinute until Vald is deployed. By itself, it reads the report every ten minutes.
 func TestProviderReadsReportEveryMinute(t *testing.T) {
 	c := newCrossplane(object())
-	c.settings.DeliverObjects, c.clusters.reports = true, nil
+	c.Settings.Vald.DeliverObjects, c.clusters.reports = true, nil
 	c.settle(t)
 	requests := map[string]bool{}
 	request := func() string {
-		return c.objects["Object/search-prod-green-a.id-green-a"].GetAnnotations()["chroma.chromadotnet.org/reconcile-request"]
+		return c.Objects["Object/search-prod-green-a.id-green-a"].GetAnnotations()["chroma.chromadotnet.org/reconcile-request"]
 	}
 	for range 12 {
-		c.now = c.now.Add(10 * time.Second)
+		c.Now = c.Now.Add(10 * time.Second)
 		c.pass(t)
 		requests[request()] = true
 	}
@@ -163,7 +163,7 @@ func TestProviderReadsReportEveryMinute(t *testing.T) {
 	c.clusters.reports = newClusters().reports
 	c.provide(nil)
 	before := request()
-	c.now = c.now.Add(time.Hour)
+	c.Now = c.Now.Add(time.Hour)
 	if c.settle(t); request() != before {
 		t.Errorf("want no request after the deployment, got %s", request())
 	}

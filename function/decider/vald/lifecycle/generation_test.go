@@ -11,7 +11,7 @@ import (
 // TestGenerationLabelFollowsUserChanges: Crossplane's own writes to the spec raise the generation, too.
 func TestGenerationLabelFollowsUserChanges(t *testing.T) {
 	c := newCrossplane(object())
-	c.raises = true
+	c.RefsRaiseGeneration = true
 	c.settle(t)
 	all := func(generation string) map[string]string {
 		return map[string]string{
@@ -34,13 +34,13 @@ func TestGenerationLabelFollowsUserChanges(t *testing.T) {
 // TestLabelsOfValdRelease with the configured key for the generation.
 func TestLabelsOfValdRelease(t *testing.T) {
 	c := newCrossplane(object())
-	c.settings.Config = map[string]any{"operator": map[string]any{"vrs": map[string]any{"managed_generation_label": "example.com/generation"}}}
+	c.Settings.Vald.Config = map[string]any{"operator": map[string]any{"vrs": map[string]any{"managed_generation_label": "example.com/generation"}}}
 	c.settle(t)
 	want := map[string]string{
 		"app.kubernetes.io/managed-by": "vald.vdaas.org", "vald.vdaas.org/managed-resource": "ValdRelease",
 		"type": "kind", "role": "green", "example.com/generation": "1",
 	}
-	if diff := cmp.Diff(want, c.objects["ValdRelease/search-prod-green-a"].GetLabels()); diff != "" {
+	if diff := cmp.Diff(want, c.Objects["ValdRelease/search-prod-green-a"].GetLabels()); diff != "" {
 		t.Errorf("labels: -want, +got:\n%s", diff)
 	}
 }

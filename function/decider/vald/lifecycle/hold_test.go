@@ -13,6 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/decider/vald/values"
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/model"
 )
 
 const (
@@ -37,33 +38,24 @@ func (c *crossplane) run(t *testing.T) reconcile.Result {
 	return c.settle(t)
 }
 
-func conditionOf(answer reconcile.Result, kind finding.ConditionType) reconcile.Condition {
-	for _, condition := range answer.Conditions {
-		if condition.Type == kind {
-			return condition
-		}
-	}
-	return reconcile.Condition{}
-}
-
 func wantReason(t *testing.T, answer reconcile.Result, kind finding.ConditionType, want finding.Reason) {
 	t.Helper()
-	if got := conditionOf(answer, kind); got.Finding.Reason != want {
+	if got := model.Condition(answer, kind); got.Finding.Reason != want {
 		t.Fatalf("%s: want the reason %q, got %q: %s", kind, want, got.Finding.Reason, got.Message)
 	}
 }
 
 func (c *crossplane) allowHeld(answer reconcile.Result) {
-	ids := conditionOf(answer, finding.UpgradeBlocked).Finding.Facts["ids"]
-	c.xr.SetAnnotations(labels.Merge(c.xr.GetAnnotations(), labels.Set{valdv1.AnnotationAllowChange: ids}))
+	ids := model.Condition(answer, finding.UpgradeBlocked).Finding.Facts["ids"]
+	c.XR.SetAnnotations(labels.Merge(c.XR.GetAnnotations(), labels.Set{valdv1.AnnotationAllowChange: ids}))
 }
 
 func (c *crossplane) onlyVald() map[string]any {
-	return installation{resource: sent(c.objects[c.valds()[0]])}.release().Object
+	return installation{resource: model.Sent(c.Objects[c.valds()[0]])}.release().Object
 }
 
 func (c *crossplane) set(name, path string, value any) {
-	c.objects[name].Object = values.Values(c.objects[name].Object).With(path, value)
+	c.Objects[name].Object = values.Values(c.Objects[name].Object).With(path, value)
 }
 
 func (c *crossplane) putPVC(size string) *unstructured.Unstructured {
@@ -96,7 +88,7 @@ func TestHeldChangeKeepsVald(t *testing.T) {
 			true, withVald(func(v *valdv1.Vald) { v.Overlay = overlay(`{"spec":{"agent":{"ngt":{"object_type":"uint8"}}}}`) }), finding.IndexSettingsChange,
 		},
 		"Template": {false, func(c *crossplane) {
-			c.settings.DefaultTemplate = values.Values{}.With("spec.agent.podManagementPolicy", "Parallel")
+			c.Settings.Vald.DefaultTemplate = values.Values{}.With("spec.agent.podManagementPolicy", "Parallel")
 		}, finding.RestartLosesVectors},
 		"FewerMachines": {true, withMachines(5, "32Gi"), finding.FewerAgents},
 		"Resources":     {false, withMachines(6, "64Gi"), finding.RestartLosesVectors},
@@ -106,7 +98,7 @@ func TestHeldChangeKeepsVald(t *testing.T) {
 		for _, objects := range []bool{false, true} {
 			t.Run(fmt.Sprint(name, "/Objects=", objects), func(t *testing.T) {
 				c := oneCluster(tc.volumes)
-				c.settings.DeliverObjects = objects
+				c.Settings.Vald.DeliverObjects = objects
 				c.run(t)
 				before := c.onlyVald()
 				tc.change(c)
@@ -175,12 +167,12 @@ func TestTakeoverRestartsNoAgent(t *testing.T) {
 			c.run(t)
 			c.set(onlyRelease, "spec.agent.persistentVolume.size", "15Gi")
 			c.set(onlyRelease, "spec."+values.SaveIntervalPath, "-1h")
-			c.objects[onlyRelease].SetOwnerReferences(nil)
-			c.clusters.install(c.objects)
+			c.Objects[onlyRelease].SetOwnerReferences(nil)
+			c.clusters.install(c.Objects)
 			want := values.Of(c.onlyVald()).With(values.SaveIntervalPath, tc.saves)
 
 			next := oneCluster(true)
-			next.objects = c.objects
+			next.Objects = c.Objects
 			withDimension(tc.dimension)(next)
 			answer := next.run(t)
 			wantReason(t, answer, finding.UpgradeBlocked, tc.held)
@@ -198,23 +190,23 @@ func TestPVCsRememberIndex(t *testing.T) {
 	wantReason(t, c.pass(t), finding.VectorsSaved, finding.IndexNotRecorded)
 	wantReason(t, c.run(t), finding.VectorsSaved, finding.SavedRegularly)
 	want := map[string]string{valdv1.AnnotationDimension: "768", valdv1.AnnotationDistanceType: "l2", valdv1.AnnotationObjectType: "float"}
-	if diff := cmp.Diff(want, pvc.GetAnnotations()); diff != "" || len(c.refs) != 1 {
-		t.Fatalf("want only the ValdRelease, got %v. The record: -want, +got:\n%s", c.refs, diff)
+	if diff := cmp.Diff(want, pvc.GetAnnotations()); diff != "" || len(c.Refs) != 1 {
+		t.Fatalf("want only the ValdRelease, got %v. The record: -want, +got:\n%s", c.Refs, diff)
 	}
 
 	c = oneCluster(true)
-	c.objects[key(pvc)] = pvc
+	c.Objects[model.Key(pvc)] = pvc
 	withDimension(256)(c)
 	answer := c.run(t)
 	wantReason(t, answer, finding.UpgradeBlocked, finding.PVCHasOtherIndex)
 	wantReason(t, answer, finding.WaitingCreateVrs, finding.PVCHasOtherIndex)
-	if len(c.refs) != 0 {
-		t.Fatalf("want no resources, got %v", c.refs)
+	if len(c.Refs) != 0 {
+		t.Fatalf("want no resources, got %v", c.Refs)
 	}
 	c.allowHeld(answer)
 	answer = c.run(t)
 	wantReason(t, answer, finding.VectorsSaved, finding.PVCHasOtherIndex)
-	next := conditionOf(answer, finding.VectorsSaved).Finding.Fixes()[0].Line()
+	next := model.Condition(answer, finding.VectorsSaved).Finding.Fixes()[0].Line()
 	if diff := cmp.Diff("kubectl delete pvc,pod -l app=vald-agent -n search-prod", next); diff != "" {
 		t.Errorf("the next command: -want, +got:\n%s", diff)
 	}
@@ -256,7 +248,7 @@ func TestVectorsSaved(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c := oneCluster(true)
 			tc.change(c)
-			if diff := cmp.Diff(tc.want, conditionOf(c.run(t), finding.VectorsSaved).Finding.Text()); diff != "" {
+			if diff := cmp.Diff(tc.want, model.Condition(c.run(t), finding.VectorsSaved).Finding.Text()); diff != "" {
 				t.Errorf("-want, +got:\n%s", diff)
 			}
 		})
@@ -266,7 +258,7 @@ func TestVectorsSaved(t *testing.T) {
 func TestClusterWideObjectsAreRemovedFirst(t *testing.T) {
 	for name, then := range map[string]func(*crossplane){
 		"Removed":        func(c *crossplane) { c.set(onlyRelease, "status.deployedRelease.manifest", "") },
-		"OperatorSilent": func(c *crossplane) { c.now = c.now.Add(uninstallPatience + time.Second) },
+		"OperatorSilent": func(c *crossplane) { c.Now = c.Now.Add(uninstallPatience + time.Second) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := oneCluster(true)
@@ -275,7 +267,7 @@ func TestClusterWideObjectsAreRemovedFirst(t *testing.T) {
 			c.annotate(valdv1.AnnotationSwitchImmediately, "true")
 			c.edit(func(v *valdv1.ValdOperatorRelease) { v.Spec.Infrastructure[0].Clusters[0].Name = "next" })
 			c.run(t)
-			if old := c.objects[onlyRelease]; old == nil || values.Of(old.Object).Flag("discoverer.enabled", true) {
+			if old := c.Objects[onlyRelease]; old == nil || values.Of(old.Object).Flag("discoverer.enabled", true) {
 				t.Fatalf("want the old ValdRelease with disabled components, got %v", old)
 			}
 			then(c)

@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
+	"github.com/function-chroma/function-chroma/test/support/model"
 )
 
 func TestWarningStopsNoRelease(t *testing.T) {
@@ -46,7 +47,7 @@ func TestWarningStopsNoRelease(t *testing.T) {
 			if last := answer.Conditions[len(ofPhases(answer))-1]; short(answer) != want || !answer.Ready || !strings.Contains(last.Message, tc.message) {
 				t.Fatalf("want %s with %q, got %s with %q", want, tc.message, short(answer), last.Message)
 			}
-			release := sent(c.objects["ValdRelease/search-prod-green-a"]).Object
+			release := model.Sent(c.Objects["ValdRelease/search-prod-green-a"]).Object
 			agents, _, _ := unstructured.NestedNumberAsFloat64(release, "spec", "agent", "minReplicas")
 			replicas, _, _ := unstructured.NestedNumberAsFloat64(release, "spec", "gateway", "lb", "gateway_config", "index_replica")
 			if diff := cmp.Diff([]float64{tc.agents, tc.replicas}, []float64{agents, replicas}); diff != "" {
@@ -59,8 +60,8 @@ func TestWarningStopsNoRelease(t *testing.T) {
 // TestRequireMatchWithObjectsWarns: the Nodes of this cluster may say nothing about another one.
 func TestRequireMatchWithObjectsWarns(t *testing.T) {
 	c := newCrossplane(object())
-	c.settings.DeliverObjects = true
-	c.settings.Config = map[string]any{"operator": map[string]any{"node_pool": map[string]any{"require_match": true}}}
+	c.Settings.Vald.DeliverObjects = true
+	c.Settings.Vald.Config = map[string]any{"operator": map[string]any{"node_pool": map[string]any{"require_match": true}}}
 	c.put("{apiVersion: v1, kind: Node, metadata: {name: a, labels: {namespace: search-prod, type: general}}}")
 	c.settle(t)
 	c.provide(nil)

@@ -32,7 +32,7 @@ func TestNewIDHoldsOnlyInSameCluster(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := oneCluster(true)
-			c.settings.DeliverObjects = true
+			c.Settings.Vald.DeliverObjects = true
 			c.run(t)
 			if tc.sameCluster {
 				c.clusters.alias["new"] = "id-green-a"
@@ -43,7 +43,7 @@ func TestNewIDHoldsOnlyInSameCluster(t *testing.T) {
 			got := map[written]bool{}
 			for range 4 {
 				c.settle(t)
-				if object := c.objects["Object/search-prod-green-a.new"]; object != nil {
+				if object := c.Objects["Object/search-prod-green-a.new"]; object != nil {
 					v := values.Of(protocol.Manifest(object).Object)
 					got[written{v.Index().Dimension, v.Volume().Size}] = true
 				}
@@ -53,7 +53,7 @@ func TestNewIDHoldsOnlyInSameCluster(t *testing.T) {
 			if diff := cmp.Diff(tc.want, got); diff != "" {
 				t.Errorf("-want, +got:\n%s", diff)
 			}
-			if waits := c.objects["Object/lookup-search-prod-green-a.new"] != nil; waits != tc.unreachable {
+			if waits := c.Objects["Object/lookup-search-prod-green-a.new"] != nil; waits != tc.unreachable {
 				t.Errorf("the lookup still exists: want %t, got %t", tc.unreachable, waits)
 			}
 		})

@@ -44,7 +44,7 @@ func TestForeignValdReleaseIsNotAdopted(t *testing.T) {
 			if short(answer) != tc.want || answer.Ready != tc.adopted {
 				t.Errorf("\n%s\nwant %s, got %s: %s", tc.reason, tc.want, short(answer), answer.Conditions[len(ofPhases(answer))-1].Message)
 			}
-			after := c.objects["ValdRelease/search-prod-green-a"]
+			after := c.Objects["ValdRelease/search-prod-green-a"]
 			if after.GetUID() != uid {
 				t.Errorf("\n%s\nit was replaced", tc.reason)
 			}
@@ -74,7 +74,7 @@ func TestNameConflictHasOneEvent(t *testing.T) {
 	if answer = c.pass(t); len(answer.Events) != 0 {
 		t.Errorf("want no event again, got %v", answer.Events)
 	}
-	delete(c.objects, "ValdRelease/search-prod-green-a")
+	delete(c.Objects, "ValdRelease/search-prod-green-a")
 	if answer = c.settle(t); short(answer) != atRest {
 		t.Errorf("want %s, got %s", atRest, short(answer))
 	}
@@ -118,9 +118,9 @@ func TestRolesFitIntoLabels(t *testing.T) {
 // TestRequirementsHaveNamespace: without it Crossplane finds nothing.
 func TestRequirementsHaveNamespace(t *testing.T) {
 	c := newCrossplane(object())
-	c.settings.DefaultTemplateFrom.Name, c.settings.DefaultTemplateFrom.Key = "template", "vrs.yaml"
-	c.settings.Config = map[string]any{"operator": map[string]any{"node_pool": map[string]any{"require_match": true, "label_prefix": "example.com"}}}
-	answer, err := Decide(c.request(nil))
+	c.Settings.Vald.DefaultTemplateFrom.Name, c.Settings.Vald.DefaultTemplateFrom.Key = "template", "vrs.yaml"
+	c.Settings.Vald.Config = map[string]any{"operator": map[string]any{"node_pool": map[string]any{"require_match": true, "label_prefix": "example.com"}}}
+	answer, err := Decide(c.Request(nil))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -147,7 +147,7 @@ func TestRequirementsHaveNamespace(t *testing.T) {
 func TestOtherStepsAreLeftAlone(t *testing.T) {
 	c := newCrossplane(object())
 	c.settle(t)
-	request := c.request(nil)
+	request := c.Request(nil)
 	request.Observed["valdrelease-map"] = c.put("{apiVersion: v1, kind: ConfigMap, metadata: {name: a, namespace: search-prod}}")
 	request.Observed["other"] = c.put("{apiVersion: vald.vdaas.org/v1, kind: ValdRelease, metadata: {name: a, namespace: search-prod}}")
 	answer, err := Decide(request)

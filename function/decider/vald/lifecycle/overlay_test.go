@@ -7,6 +7,7 @@ import (
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/decider/vald"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/model"
 )
 
 func TestConditionReportsIgnoredFields(t *testing.T) {
@@ -50,8 +51,8 @@ func TestVolumesKeepSize(t *testing.T) {
 	}{
 		"Deployed": {"The StatefulSet exists.", func(*crossplane) {}, "25Gi", "47Gi", message},
 		"NotDeployed": {"No StatefulSet exists yet.", func(c *crossplane) {
-			c.objects["ValdRelease/search-prod-green-a"].Object["status"] = map[string]any{}
-			c.clusters.install(c.objects)
+			c.Objects["ValdRelease/search-prod-green-a"].Object["status"] = map[string]any{}
+			c.clusters.install(c.Objects)
 		}, "47Gi", "47Gi", "green-b (25Gi, not 47Gi)"},
 		"NoVolume": {"The volume is switched off.", edited(func(v *valdv1.ValdOperatorRelease) {
 			v.Spec.VectorEngine.Vald.Agent.PersistentVolume.Enabled = false
@@ -73,7 +74,7 @@ func TestVolumesKeepSize(t *testing.T) {
 			c.annotate(valdv1.AnnotationDisposableData, "true")
 			answer := c.pass(t)
 			size := func(cluster string) string {
-				release := vald.Release{Manifest: sent(c.objects["ValdRelease/search-prod-"+cluster]).Object}
+				release := vald.Release{Manifest: model.Sent(c.Objects["ValdRelease/search-prod-"+cluster]).Object}
 				return release.Size().Volume
 			}
 			if size("green-a") != tc.want || size("new") != tc.new {

@@ -22,7 +22,7 @@ func TestRandomChanges(t *testing.T) {
 	skip.Slow(t)
 	rapid.Check(t, func(t *rapid.T) {
 		c := newCrossplane(object())
-		c.raises = true
+		c.RefsRaiseGeneration = true
 		foreign := map[string]map[string]any{}
 		var before []finding.ConditionType
 		var serving []string
@@ -34,16 +34,16 @@ func TestRandomChanges(t *testing.T) {
 			}
 			before = now
 			running := c.running()
-			if len(running) == 0 && len(c.deleted) > 0 && len(serving) > 0 {
-				t.Fatalf("%v were deleted, of %v that ran: %s", c.deleted, serving, short(answer))
+			if len(running) == 0 && len(keys(c.Deleted)) > 0 && len(serving) > 0 {
+				t.Fatalf("%v were deleted, of %v that ran: %s", keys(c.Deleted), serving, short(answer))
 			}
 			serving = running
 			for name, want := range foreign {
-				if object := c.objects[name]; object != nil && cmp.Diff(want, object.Object) != "" {
+				if object := c.Objects[name]; object != nil && cmp.Diff(want, object.Object) != "" {
 					t.Fatalf("%s is another user's and was touched", name)
 				}
 			}
-			progress := c.xr.Object["status"].(map[string]any)["progress"].(map[string]any)
+			progress := c.XR.Object["status"].(map[string]any)["progress"].(map[string]any)
 			if want := int64(strings.Count(short(answer), "=True/Succeeded")); progress["completed"] != want {
 				t.Fatalf("progress says %v of %s", progress, short(answer))
 			}
@@ -93,29 +93,29 @@ func TestRandomChanges(t *testing.T) {
 				text := rapid.SampledFrom([]string{"{}", "[]", `{"spec":{"agent":1}}`, `{"spec":{"agent":{"minReplicas":5}}}`}).Draw(t, "overlay")
 				c.edit(func(v *valdv1.ValdOperatorRelease) { v.Spec.VectorEngine.Vald.Overlay = overlay(text) })
 			case "delivery":
-				c.settings.DeliverObjects = !c.settings.DeliverObjects
+				c.Settings.Vald.DeliverObjects = !c.Settings.Vald.DeliverObjects
 			case "delete":
 				delete(foreign, at)
 				c.remove(at)
 			case "finalize":
-				if object := c.objects[at]; object != nil && foreign[at] == nil {
+				if object := c.Objects[at]; object != nil && foreign[at] == nil {
 					if object.GetDeletionTimestamp() != nil {
-						delete(c.objects, at)
+						delete(c.Objects, at)
 					} else {
 						object.SetFinalizers([]string{"example.org/late"})
 					}
 				}
 			case "foreign":
 				// Crossplane never calls the function while a composed resource has been replaced by an object of another owner.
-				if c.objects[at] == nil && !slices.Contains(slices.Collect(maps.Values(c.refs)), at) {
+				if c.Objects[at] == nil && !slices.Contains(slices.Collect(maps.Values(c.Refs)), at) {
 					apiVersion := map[string]string{"ValdRelease": "vald.vdaas.org/v1", "Object": "kubernetes.m.crossplane.io/v1alpha1"}[kind]
 					c.put(fmt.Sprintf("{apiVersion: %s, kind: %s, metadata: {name: search-prod-%s, namespace: search-prod}, spec: {theirs: true}}", apiVersion, kind, name))
-					foreign[at] = c.objects[at].DeepCopy().Object
+					foreign[at] = c.Objects[at].DeepCopy().Object
 				}
 			case "provide":
 				c.provide(foreign)
 			case "config":
-				c.settings.Config = map[string]any{"operator": rapid.SampledFrom([]any{map[string]any{}, map[string]any{"unknown": 1}}).Draw(t, "config")}
+				c.Settings.Vald.Config = map[string]any{"operator": rapid.SampledFrom([]any{map[string]any{}, map[string]any{"unknown": 1}}).Draw(t, "config")}
 			default:
 				check(c.pass(t))
 			}
@@ -123,10 +123,10 @@ func TestRandomChanges(t *testing.T) {
 
 		// The disturbances end.
 		for name := range foreign {
-			delete(c.objects, name)
+			delete(c.Objects, name)
 		}
 		foreign = map[string]map[string]any{}
-		c.settings.Config = nil
+		c.Settings.Vald.Config = nil
 		c.clusters.reports = newClusters().reports
 		c.edit(func(v *valdv1.ValdOperatorRelease) {
 			v.Spec = object().Spec
@@ -141,20 +141,20 @@ func TestRandomChanges(t *testing.T) {
 			}
 			c.allowHeld(answer)
 			c.provide(nil)
-			for name, object := range c.objects {
+			for name, object := range c.Objects {
 				if object.GetDeletionTimestamp() != nil {
-					delete(c.objects, name)
+					delete(c.Objects, name)
 				}
 			}
 		}
 		kind, other := "ValdRelease", "Object"
-		if c.settings.DeliverObjects {
+		if c.Settings.Vald.DeliverObjects {
 			kind, other = other, kind
 		}
 		if !strings.HasPrefix(short(answer), atRest) || !answer.Ready || len(c.names(kind)) != 4 || len(c.names(other)) != 0 {
 			t.Fatalf("want %s and four objects of kind %s, got %s and %v", atRest, kind, short(answer), c.snapshotOfObjects())
 		}
-		for name, object := range c.objects {
+		for name, object := range c.Objects {
 			if object.GetKind() == kind && !isAuxiliaryObject(object) && !strings.Contains(fmt.Sprint(object.Object), "search_edge_size:99") {
 				t.Fatalf("%s does not follow the object", name)
 			}

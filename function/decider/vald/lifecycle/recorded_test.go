@@ -57,7 +57,7 @@ func TestRecordedFailures(t *testing.T) {
 			decode(t, filepath.Join(folder, "config.yaml"), &document)
 
 			c := newCrossplane(&vor)
-			c.settings.Config = document
+			c.Settings.Vald.Config = document
 			if text, err := os.ReadFile(filepath.Join(folder, "nodes.yaml")); err == nil {
 				for _, node := range split(t, text) {
 					c.put(node)

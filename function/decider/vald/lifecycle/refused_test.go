@@ -17,7 +17,7 @@ import (
 func TestRefusedWriteDoesNotStopOthers(t *testing.T) {
 	const words = `valdreleases "search-prod-blue-a" is forbidden: exceeded quota: few`
 	c := newCrossplane(object())
-	c.forbidden = map[string]string{"ValdRelease/search-prod-blue-a": words}
+	c.Forbidden = map[string]string{"ValdRelease/search-prod-blue-a": words}
 
 	c.pass(t) // It ends at blue-a: nothing of the status is written.
 	answer := c.pass(t)
@@ -40,17 +40,17 @@ func TestRefusedWriteDoesNotStopOthers(t *testing.T) {
 		t.Fatalf("status.retries: -want, +got:\n%s", diff)
 	}
 
-	c.now = c.now.Add(10 * time.Second)
+	c.Now = c.Now.Add(10 * time.Second)
 	c.pass(t) // Tried, and refused.
 	c.pass(t)
 	c.pass(t)
 
-	c.forbidden = nil
-	c.now = c.now.Add(19 * time.Second)
+	c.Forbidden = nil
+	c.Now = c.Now.Add(19 * time.Second)
 	if answer = c.pass(t); answer.TTL != time.Second || len(c.names("ValdRelease")) != 3 {
 		t.Fatalf("refused again: want to retry after 20 s, got %v after 19 s, and %s more", c.names("ValdRelease"), answer.TTL)
 	}
-	c.now = c.now.Add(time.Second)
+	c.Now = c.Now.Add(time.Second)
 	c.pass(t)
 	if answer = c.pass(t); short(answer) != atRest || len(c.status(t).Retries) != 0 {
 		t.Errorf("allowed: want %s and no retry, got %s and %v", atRest, short(answer), c.status(t).Retries)
@@ -60,13 +60,13 @@ func TestRefusedWriteDoesNotStopOthers(t *testing.T) {
 func TestOtherContentIsTriedAtOnce(t *testing.T) {
 	c := newCrossplane(object())
 	c.settle(t)
-	c.forbidden = map[string]string{"ValdRelease/search-prod-blue-a": "no"}
+	c.Forbidden = map[string]string{"ValdRelease/search-prod-blue-a": "no"}
 	c.edit(func(v *valdv1.ValdOperatorRelease) { v.Spec.VectorEngine.Vald.Agent.NGT.SearchEdgeSize = 3 })
 	c.pass(t)
-	if answer := c.pass(t); short(answer) != provisioned+" WaitingCreateVrs=False/Failed Completed=Unknown/Progressing" || c.objects["ValdRelease/search-prod-blue-a"] == nil {
+	if answer := c.pass(t); short(answer) != provisioned+" WaitingCreateVrs=False/Failed Completed=Unknown/Progressing" || c.Objects["ValdRelease/search-prod-blue-a"] == nil {
 		t.Fatalf("want it refused and kept, got %s", short(answer))
 	}
-	c.forbidden = nil
+	c.Forbidden = nil
 	c.edit(func(v *valdv1.ValdOperatorRelease) { v.Spec.VectorEngine.Vald.Agent.NGT.SearchEdgeSize = 4 })
 	if answer := c.settle(t); short(answer) != atRest {
 		t.Errorf("want %s, got %s: %s", atRest, short(answer), answer.Conditions[1].Message)

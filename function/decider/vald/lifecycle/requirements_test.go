@@ -29,7 +29,7 @@ func TestSourcesOfTemplate(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			c := newCrossplane(object())
-			c.settings = tc.settings
+			c.Settings.Vald = tc.settings
 			if tc.data != "" {
 				c.put("{apiVersion: v1, kind: ConfigMap, metadata: {name: template, namespace: search-prod}, data: {" + tc.data + "}}")
 			}
@@ -40,7 +40,7 @@ func TestSourcesOfTemplate(t *testing.T) {
 				}
 				return
 			}
-			spec, _ := c.objects["ValdRelease/search-prod-green-a"].Object["spec"].(map[string]any)
+			spec, _ := c.Objects["ValdRelease/search-prod-green-a"].Object["spec"].(map[string]any)
 			if got := spec["defaults"].(map[string]any)["time_zone"]; got != tc.want {
 				t.Errorf("\n%s\nwant time zone %q, got %q", tc.reason, tc.want, got)
 			}
@@ -70,7 +70,7 @@ func TestNodesMatchLabelsWithPrefix(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			c := newCrossplane(object())
-			c.settings.Config = map[string]any{"operator": map[string]any{"node_pool": map[string]any{"require_match": true, "label_prefix": "example.com"}}}
+			c.Settings.Vald.Config = map[string]any{"operator": map[string]any{"node_pool": map[string]any{"require_match": true, "label_prefix": "example.com"}}}
 			for i, labels := range tc.nodes {
 				c.put(node("n"+string(rune('0'+i)), labels))
 			}
@@ -84,7 +84,7 @@ func TestNodesMatchLabelsWithPrefix(t *testing.T) {
 			if short(answer) != atRest {
 				t.Fatalf("\n%s\nwant %s, got %s", tc.reason, atRest, short(answer))
 			}
-			spec, _ := c.objects["ValdRelease/search-prod-green-a"].Object["spec"].(map[string]any)
+			spec, _ := c.Objects["ValdRelease/search-prod-green-a"].Object["spec"].(map[string]any)
 			selector := spec["agent"].(map[string]any)["nodeSelector"].(map[string]any)
 			if got := selector["example.com/type"]; got != tc.want {
 				t.Errorf("\n%s\nwant the agents on %q, got %q", tc.reason, tc.want, got)

@@ -10,6 +10,7 @@ import (
 
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/model"
 )
 
 func TestUnreadyPodHasCause(t *testing.T) {
@@ -49,7 +50,7 @@ func TestUnreadyPodHasCause(t *testing.T) {
 				c.put(text)
 			}
 			answer := c.run(t)
-			if diff := cmp.Diff(tc.want, conditionOf(answer, finding.ServerReady).Finding.Text()); diff != "" || answer.Ready || short(answer) != atRest {
+			if diff := cmp.Diff(tc.want, model.Condition(answer, finding.ServerReady).Finding.Text()); diff != "" || answer.Ready || short(answer) != atRest {
 				t.Errorf("want a complete Vald that is not ready, got %s, ready: %t. -want, +got:\n%s", short(answer), answer.Ready, diff)
 			}
 		})
@@ -66,7 +67,7 @@ func TestLostNodeIsNamed(t *testing.T) {
 		c.put(`{apiVersion: v1, kind: Node, metadata: {name: a}, status: {conditions: [{type: Ready, status: Unknown}]}}`)
 		c.put(`{apiVersion: v1, kind: Pod, spec: {nodeName: a}, metadata: {name: ` + app + `-0, namespace: search-prod,
   labels: {app: ` + app + `, app.kubernetes.io/name: vald, app.kubernetes.io/instance: search-prod-green-a}}}`)
-		got := conditionOf(c.run(t), finding.ServerReady)
+		got := model.Condition(c.run(t), finding.ServerReady)
 		if fmt.Sprintf("%s/%s", got.Status, got.Reason) != want || !strings.Contains(got.Message, "kubectl taint node a ") {
 			t.Errorf("%s: want %s with its command, got %+v", app, want, got)
 		}
@@ -88,9 +89,9 @@ func TestOtherClusterIsObserved(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := oneCluster(true)
-			c.settings.DeliverObjects, c.clusters.observeError, c.clusters.unready["search-prod-green-a"] = true, tc.observeError, tc.unready
+			c.Settings.Vald.DeliverObjects, c.clusters.observeError, c.clusters.unready["search-prod-green-a"] = true, tc.observeError, tc.unready
 			answer := c.run(t)
-			got := conditionOf(answer, finding.ServerReady)
+			got := model.Condition(answer, finding.ServerReady)
 			if diff := cmp.Diff(tc.want, fmt.Sprintf("%s/%s, ready: %t", got.Status, got.Reason, answer.Ready)); diff != "" {
 				t.Errorf("-want, +got:\n%s", diff)
 			}
@@ -101,17 +102,17 @@ func TestOtherClusterIsObserved(t *testing.T) {
 // TestOnlyReadyValdReplacesOldOne: a user deactivates the old cluster after Completed is True, but before a new agent runs.
 func TestOnlyReadyValdReplacesOldOne(t *testing.T) {
 	c := newCrossplane(object())
-	c.settings.DeliverObjects, c.clusters.unready["search-prod-blue-b"] = true, true
+	c.Settings.Vald.DeliverObjects, c.clusters.unready["search-prod-blue-b"] = true, true
 	wantReason(t, c.run(t), finding.ValdCompleted, finding.Succeeded)
 	c.edit(func(v *valdv1.ValdOperatorRelease) { v.Spec.Infrastructure[0].Active = false })
 	wantReason(t, c.run(t), finding.SwitchPending, finding.SuccessorNotDeployed)
 	clear(c.clusters.unready)
 	answer := c.run(t)
 	wantReason(t, answer, finding.SwitchPending, finding.SwitchUnconfirmed)
-	c.annotate(valdv1.AnnotationConfirmSwitch, idIn(conditionOf(answer, finding.SwitchPending).Message))
+	c.annotate(valdv1.AnnotationConfirmSwitch, idIn(model.Condition(answer, finding.SwitchPending).Message))
 	wantReason(t, c.run(t), finding.SwitchPending, finding.SwitchComplete)
-	if len(c.objects) != 6 {
-		t.Errorf("want three Objects for each new cluster, got %v", c.refs)
+	if len(c.Objects) != 6 {
+		t.Errorf("want three Objects for each new cluster, got %v", c.Refs)
 	}
 }
 
@@ -138,7 +139,7 @@ func TestFailedReleaseHasCause(t *testing.T) {
 			c.annotate(valdv1.AnnotationDisposableData, "true")
 			withVald(func(v *valdv1.Vald) { v.Agent.PersistentVolume.Enabled = tc.volumes })(c)
 			c.set(onlyRelease, "status.conditions", []any{map[string]any{"type": "ReleaseFailed", "status": "True", "message": tc.message}})
-			if diff := cmp.Diff(tc.want, conditionOf(c.run(t), finding.ValdCompleted).Finding.Fixes()[0].Line()); diff != "" {
+			if diff := cmp.Diff(tc.want, model.Condition(c.run(t), finding.ValdCompleted).Finding.Fixes()[0].Line()); diff != "" {
 				t.Errorf("-want, +got:\n%s", diff)
 			}
 		})
@@ -173,11 +174,11 @@ func TestCrashWhileAgentsAreAdded(t *testing.T) {
 
 func TestStuckUpdateInOtherClusterEndsReady(t *testing.T) {
 	c := oneCluster(true)
-	c.settings.DeliverObjects = true
+	c.Settings.Vald.DeliverObjects = true
 	c.run(t)
 	began, got := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC), []bool{}
 	for _, after := range []time.Duration{0, agentPatience, agentPatience + time.Minute, time.Hour} {
-		c.now = began.Add(after)
+		c.Now = began.Add(after)
 		c.set("Object/agents-search-prod-green-a.id-green-a", "status.atProvider.manifest.status",
 			map[string]any{"readyReplicas": int64(11), "updatedReplicas": int64(1), "updateRevision": "next"})
 		got = append(got, c.pass(t).Ready)

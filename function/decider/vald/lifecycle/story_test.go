@@ -40,15 +40,15 @@ func TestCreationAndDeletion(t *testing.T) {
 	c := newCrossplane(object())
 
 	answer := c.pass(t)
-	if want := provisioned + " WaitingCreateVrs=Unknown/Progressing"; short(answer) != want || answer.Ready || len(c.created) != 4 {
-		t.Fatalf("first reconciliation: want %s and four ValdReleases, got %s and %v", want, short(answer), c.created)
+	if want := provisioned + " WaitingCreateVrs=Unknown/Progressing"; short(answer) != want || answer.Ready || len(keys(c.Created)) != 4 {
+		t.Fatalf("first reconciliation: want %s and four ValdReleases, got %s and %v", want, short(answer), keys(c.Created))
 	}
 	if status := c.status(t); status.Phase != "WaitingCreateVrs" || *status.Progress != (valdv1.Progress{Total: 3, Completed: 1}) {
 		t.Fatalf("first reconciliation: got phase %s, progress %+v", status.Phase, status.Progress)
 	}
 	answer = c.pass(t)
-	if short(answer) != atRest || !answer.Ready || len(c.created) != 0 {
-		t.Fatalf("second reconciliation: want %s, got %s, created %v", atRest, short(answer), c.created)
+	if short(answer) != atRest || !answer.Ready || len(keys(c.Created)) != 0 {
+		t.Fatalf("second reconciliation: want %s, got %s, created %v", atRest, short(answer), keys(c.Created))
 	}
 	if status := c.status(t); status.Phase != "Completed" || *status.Progress != (valdv1.Progress{Total: 3, Completed: 3}) {
 		t.Fatalf("second reconciliation: got phase %s, progress %+v", status.Phase, status.Progress)
@@ -60,7 +60,7 @@ func TestCreationAndDeletion(t *testing.T) {
 	if short(answer) != want || answer.Ready {
 		t.Fatalf("the reconciliation that notices: want %s, got %s", want, short(answer))
 	}
-	if diff := cmp.Diff([]string{"ValdRelease/search-prod-green-a"}, c.created); diff != "" {
+	if diff := cmp.Diff([]string{"ValdRelease/search-prod-green-a"}, keys(c.Created)); diff != "" {
 		t.Fatalf("the reconciliation that notices: created: -want, +got:\n%s", diff)
 	}
 	if status := c.status(t); status.Phase != "WaitingCreateVrs" || *status.Progress != (valdv1.Progress{Total: 3, Completed: 1}) {
@@ -112,12 +112,14 @@ func TestFailureKeepsValdReleases(t *testing.T) {
 		"TooLongName": {"The build refuses it.", edited(func(v *valdv1.ValdOperatorRelease) {
 			v.Spec.Infrastructure[0].Clusters[0].Name = strings.Repeat("a", 60)
 		}), "WaitingCreateVrs=False/Failed"},
-		"Config":         {"A configuration that cannot be read.", func(c *crossplane) { c.settings.Config = map[string]any{"operator": map[string]any{"x": 1}} }, "WaitingCreateVrs=False/Failed"},
-		"Template":       {"A template that cannot be read.", func(c *crossplane) { c.settings.DefaultTemplate = map[string]any{"spec": 1} }, "WaitingCreateVrs=False/Failed"},
-		"TemplateFile":   {"A template that cannot be read.", func(c *crossplane) { c.settings.DefaultTemplateFile = []byte("{") }, "WaitingCreateVrs=False/Failed"},
-		"NoConfigMap":    {"A template that is not there.", func(c *crossplane) { c.settings.DefaultTemplateFrom.Name = "gone" }, "WaitingCreateVrs=False/Failed"},
-		"NoGeneralNode":  {"Matching finds no node.", func(c *crossplane) { c.settings.Environment.RequireNodePoolMatch = "true" }, "WaitingCreateVrs=False/Failed"},
-		"ProviderConfig": {"An id that names no ProviderConfig.", func(c *crossplane) { c.settings.DeliverObjects, c.settings.ProviderConfigName = true, "{nothing}" }, "WaitingCreateVrs=False/Failed"},
+		"Config":        {"A configuration that cannot be read.", func(c *crossplane) { c.Settings.Vald.Config = map[string]any{"operator": map[string]any{"x": 1}} }, "WaitingCreateVrs=False/Failed"},
+		"Template":      {"A template that cannot be read.", func(c *crossplane) { c.Settings.Vald.DefaultTemplate = map[string]any{"spec": 1} }, "WaitingCreateVrs=False/Failed"},
+		"TemplateFile":  {"A template that cannot be read.", func(c *crossplane) { c.Settings.Vald.DefaultTemplateFile = []byte("{") }, "WaitingCreateVrs=False/Failed"},
+		"NoConfigMap":   {"A template that is not there.", func(c *crossplane) { c.Settings.Vald.DefaultTemplateFrom.Name = "gone" }, "WaitingCreateVrs=False/Failed"},
+		"NoGeneralNode": {"Matching finds no node.", func(c *crossplane) { c.Settings.Vald.Environment.RequireNodePoolMatch = "true" }, "WaitingCreateVrs=False/Failed"},
+		"ProviderConfig": {"An id that names no ProviderConfig.", func(c *crossplane) {
+			c.Settings.Vald.DeliverObjects, c.Settings.Vald.ProviderConfigName = true, "{nothing}"
+		}, "WaitingCreateVrs=False/Failed"},
 		"NobodysOverlay": {"An overlay of a wrong type.", edited(func(v *valdv1.ValdOperatorRelease) {
 			v.Spec.VectorEngine.Vald.Overlay = overlay(`{"spec":{"agent":1}}`)
 		}), "WaitingCreateVrs=False/Failed"},
@@ -128,7 +130,7 @@ func TestFailureKeepsValdReleases(t *testing.T) {
 			c := newCrossplane(object())
 			c.settle(t)
 			before := c.snapshotOfObjects()
-			good, settings := c.xr.DeepCopy(), c.settings
+			good, settings := c.XR.DeepCopy(), c.Settings.Vald
 
 			tc.change(c)
 			// Beside what makes it wait, a change that would change every ValdRelease.
@@ -141,13 +143,13 @@ func TestFailureKeepsValdReleases(t *testing.T) {
 				t.Errorf("\n%s\nobjects: -before, +after:\n%s", tc.reason, diff)
 			}
 
-			c.settings = settings
-			c.xr.Object["spec"] = good.Object["spec"]
+			c.Settings.Vald = settings
+			c.XR.Object["spec"] = good.Object["spec"]
 			c.edit(func(v *valdv1.ValdOperatorRelease) { v.Spec.VectorEngine.Vald.Agent.NGT.SearchEdgeSize = 4 })
 			if answer = c.settle(t); short(answer) != atRest || !answer.Ready {
 				t.Errorf("\n%s\nafterwards: want %s, got %s", tc.reason, atRest, short(answer))
 			}
-			for _, object := range c.objects {
+			for _, object := range c.Objects {
 				if object.GetKind() == "ValdRelease" && !strings.Contains(fmt.Sprint(object.Object), "search_edge_size:4") {
 					t.Errorf("\n%s\nafterwards: %s is not changed", tc.reason, object.GetName())
 				}
@@ -161,19 +163,19 @@ func TestDeletedValdReleaseIsCreatedAgain(t *testing.T) {
 	c := newCrossplane(object())
 	c.settle(t)
 	const name = "ValdRelease/search-prod-green-a"
-	c.objects[name].SetFinalizers([]string{"helm.sdk.operatorframework.io/uninstall-release"})
+	c.Objects[name].SetFinalizers([]string{"helm.sdk.operatorframework.io/uninstall-release"})
 	c.remove(name)
 	for range 3 {
 		answer := c.pass(t)
-		if _, ok := c.refs["valdrelease-green-a"]; ok {
+		if _, ok := c.Refs["valdrelease-green-a"]; ok {
 			t.Fatalf("it is composed while it is being deleted")
 		}
 		if want := provisioned + " WaitingCreateVrs=False/Failed Completed=Unknown/Progressing"; short(answer) != want || answer.TTL != ttlDeleting {
 			t.Fatalf("want %s and to reconcile again soon, got %s after %s", want, short(answer), answer.TTL)
 		}
 	}
-	delete(c.objects, name)
-	if answer := c.settle(t); short(answer) != atRest || c.objects[name] == nil {
+	delete(c.Objects, name)
+	if answer := c.settle(t); short(answer) != atRest || c.Objects[name] == nil {
 		t.Errorf("want %s and the release, got %s", atRest, short(answer))
 	}
 }
@@ -193,7 +195,7 @@ func TestMissingIDKeepsLast(t *testing.T) {
 	if short(answer) != atRest || answer.Conditions[0].Message != want {
 		t.Errorf("want %s, %q\ngot  %s, %q", atRest, want, short(answer), answer.Conditions[0].Message)
 	}
-	if spec := fmt.Sprint(c.objects["ValdRelease/search-prod-green-a"].Object["spec"]); !strings.Contains(spec, "search_edge_size:99") {
+	if spec := fmt.Sprint(c.Objects["ValdRelease/search-prod-green-a"].Object["spec"]); !strings.Contains(spec, "search_edge_size:99") {
 		t.Errorf("the ValdRelease does not follow the object: %s", spec)
 	}
 	if got := c.status(t).Clusters[0].ID; got != "id-green-a" {
@@ -205,7 +207,7 @@ func TestMissingIDKeepsLast(t *testing.T) {
 func TestForeignReasonsAreReplaced(t *testing.T) {
 	c := newCrossplane(object())
 	c.settle(t)
-	for _, item := range c.xr.Object["status"].(map[string]any)["conditions"].([]any) {
+	for _, item := range c.XR.Object["status"].(map[string]any)["conditions"].([]any) {
 		condition := item.(map[string]any)
 		condition["status"], condition["reason"], condition["message"] = "Unknown", "FatalError", "A fatal error occurred"
 	}
@@ -218,7 +220,7 @@ func TestForeignReasonsAreReplaced(t *testing.T) {
 
 func TestEventsForTransitions(t *testing.T) {
 	c := newCrossplane(object())
-	c.settings.Config = map[string]any{"version": "v0", "operator": map[string]any{"controller": map[string]any{}}}
+	c.Settings.Vald.Config = map[string]any{"version": "v0", "operator": map[string]any{"controller": map[string]any{}}}
 	events := func(answer reconcile.Result) (out []finding.Reason) {
 		for _, event := range answer.Events {
 			out = append(out, event.Reason)

@@ -44,13 +44,13 @@ func TestFateOfOldVald(t *testing.T) {
 
 // annotate the object, as a user would.
 func (c *crossplane) annotate(name, value string) {
-	c.xr.SetAnnotations(map[string]string{name: value})
+	c.XR.SetAnnotations(map[string]string{name: value})
 }
 
 // valds returns the ValdReleases and their Objects, as kind/name.
 func (c *crossplane) valds() []string {
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(c.objects)), func(name string) bool {
-		return isAuxiliaryObject(c.objects[name]) || c.objects[name].GetLabels()[valdv1.LabelManagedResource] == ""
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(c.Objects)), func(name string) bool {
+		return isAuxiliaryObject(c.Objects[name]) || c.Objects[name].GetLabels()[valdv1.LabelManagedResource] == ""
 	})
 }
 
@@ -76,11 +76,11 @@ func TestSwitchAwaitsConfirmation(t *testing.T) {
 		}), "green-a", []string{"ValdRelease/search-prod-blue-a"}},
 		"Renamed": {"The ValdRelease gets another name.", func(*crossplane) {}, edited(func(v *valdv1.ValdOperatorRelease) { v.Spec.Infrastructure[0].Clusters[0].Name = "new" }),
 			"green-a", []string{"ValdRelease/search-prod-blue-a", "ValdRelease/search-prod-new"}},
-		"ChangedID": {"Another cluster has the name.", func(c *crossplane) { c.settings.DeliverObjects = true }, moved,
+		"ChangedID": {"Another cluster has the name.", func(c *crossplane) { c.Settings.Vald.DeliverObjects = true }, moved,
 			"green-a (id-green-a)", []string{"Object/search-prod-blue-a.id-blue-a", "Object/search-prod-green-a.new"}},
-		"Delivery": {"Vald moves to another cluster.", func(*crossplane) {}, func(c *crossplane) { c.settings.DeliverObjects = true },
+		"Delivery": {"Vald moves to another cluster.", func(*crossplane) {}, func(c *crossplane) { c.Settings.Vald.DeliverObjects = true },
 			"blue-a, green-a", []string{"Object/search-prod-blue-a.id-blue-a", "Object/search-prod-green-a.id-green-a"}},
-		"DeliveryBack": {"Vald moves to this cluster.", func(c *crossplane) { c.settings.DeliverObjects = true }, func(c *crossplane) { c.settings.DeliverObjects = false },
+		"DeliveryBack": {"Vald moves to this cluster.", func(c *crossplane) { c.Settings.Vald.DeliverObjects = true }, func(c *crossplane) { c.Settings.Vald.DeliverObjects = false },
 			"blue-a (id-blue-a), green-a (id-green-a)", []string{"ValdRelease/search-prod-blue-a", "ValdRelease/search-prod-green-a"}},
 	}
 	for name, tc := range cases {
@@ -112,7 +112,7 @@ func TestSwitchAwaitsConfirmation(t *testing.T) {
 					t.Errorf("\n%s\n%s: want %q about %s, got %q", tc.reason, when, want, tc.old, got)
 				}
 				for _, name := range before {
-					if c.objects[name] == nil {
+					if c.Objects[name] == nil {
 						t.Fatalf("\n%s\n%s: %s was deleted", tc.reason, when, name)
 					}
 				}
@@ -173,14 +173,14 @@ func TestRemovalNeedsNoConfirmation(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			c := newCrossplane(object())
-			c.settings.DeliverObjects = true
+			c.Settings.Vald.DeliverObjects = true
 			c.settle(t)
 			c.provide(nil)
 			c.settle(t)
 			tc.change(c)
 			c.provide(nil)
 			c.pass(t)
-			if diff := cmp.Diff(tc.want, c.deleted); diff != "" {
+			if diff := cmp.Diff(tc.want, keys(c.Deleted)); diff != "" {
 				t.Errorf("\n%s\ndeleted: -want, +got:\n%s", tc.reason, diff)
 			}
 		})
@@ -194,11 +194,11 @@ func TestSwitchImmediately(t *testing.T) {
 	c.annotate(valdv1.AnnotationSwitchImmediately, "true")
 	c.clusters.reports = nil
 	c.edit(func(v *valdv1.ValdOperatorRelease) { v.Spec.Infrastructure[0].Clusters[0].Name = "new" })
-	if c.pass(t); len(c.deleted) > 0 {
-		t.Errorf("deleted before the new ValdRelease exists: %v", c.deleted)
+	if c.pass(t); len(keys(c.Deleted)) > 0 {
+		t.Errorf("deleted before the new ValdRelease exists: %v", keys(c.Deleted))
 	}
 	c.pass(t)
-	if diff := cmp.Diff([]string{"ValdRelease/search-prod-green-a"}, c.deleted); diff != "" {
+	if diff := cmp.Diff([]string{"ValdRelease/search-prod-green-a"}, keys(c.Deleted)); diff != "" {
 		t.Errorf("deleted: -want, +got:\n%s", diff)
 	}
 }
@@ -207,7 +207,7 @@ func TestSwitchImmediately(t *testing.T) {
 func TestUnreachableOldClusterIsNamed(t *testing.T) {
 	skip.Variant(t)
 	c := newCrossplane(object())
-	c.settings.DeliverObjects = true
+	c.Settings.Vald.DeliverObjects = true
 	step := func() string {
 		t.Helper()
 		c.settle(t)
@@ -233,7 +233,7 @@ func TestUnreachableOldClusterIsNamed(t *testing.T) {
 func TestTwoIDsOfOneCluster(t *testing.T) {
 	skip.Variant(t)
 	c := newCrossplane(object())
-	c.settings.DeliverObjects = true
+	c.Settings.Vald.DeliverObjects = true
 	c.clusters.alias["new"] = "id-green-a"
 	c.settle(t)
 	c.provide(nil)
@@ -254,9 +254,9 @@ func TestOwnClusterKeepsValdRelease(t *testing.T) {
 	c.settle(t)
 	c.annotate(valdv1.AnnotationSwitchImmediately, "true")
 	for _, name := range []string{"green-a", "green-b", "blue-a", "blue-b"} {
-		c.clusters.valds["id-"+name+"/search-prod-"+name] = c.objects["ValdRelease/search-prod-"+name].GetUID()
+		c.clusters.valds["id-"+name+"/search-prod-"+name] = c.Objects["ValdRelease/search-prod-"+name].GetUID()
 	}
-	c.settings.DeliverObjects = true
+	c.Settings.Vald.DeliverObjects = true
 	c.settle(t)
 	c.provide(nil)
 	if answer := c.settle(t); len(c.names("ValdRelease")) != 4 || !strings.HasSuffix(short(answer), "SwitchPending=True/SuccessorNotDeployed") {
@@ -282,10 +282,10 @@ func TestRevertedSwitchAwaitsConfirmation(t *testing.T) {
 			}
 			use(true, `{}`)
 			use(false, `{}`)
-			before := slices.Sorted(maps.Keys(c.objects))
+			before := slices.Sorted(maps.Keys(c.Objects))
 			use(true, tc.overlay)
 			use(true, `{}`)
-			if diff := cmp.Diff(before, slices.Sorted(maps.Keys(c.objects))); diff != "" {
+			if diff := cmp.Diff(before, slices.Sorted(maps.Keys(c.Objects))); diff != "" {
 				t.Errorf("\n%s\nValds without a confirmation: -want, +got:\n%s", tc.reason, diff)
 			}
 		})
@@ -296,7 +296,7 @@ func TestRevertedSwitchAwaitsConfirmation(t *testing.T) {
 func TestConfirmationHoldsForOneSwitch(t *testing.T) {
 	skip.Variant(t)
 	c := newCrossplane(object())
-	c.settings.DeliverObjects = true
+	c.Settings.Vald.DeliverObjects = true
 	move := func(id string) string {
 		c.edit(func(v *valdv1.ValdOperatorRelease) { v.Spec.Infrastructure[0].Clusters[0].ID = id })
 		c.settle(t)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/function/decider/vald/values"
 	"github.com/function-chroma/function-chroma/function/shared/protocol"
+	"github.com/function-chroma/function-chroma/test/support/model"
 )
 
 // workloads of a ValdRelease, by kind. Their names begin with that of the release, so that the tests can have several Valds in a namespace.
@@ -51,7 +52,7 @@ func (c clusters) install(objects map[string]*unstructured.Unstructured) {
 	for _, object := range slices.Collect(maps.Values(objects)) {
 		if object.GetKind() == "ValdRelease" && wasDeployed(object) {
 			for _, workload := range c.workloads(object) {
-				objects[key(workload)] = workload
+				objects[model.Key(workload)] = workload
 			}
 		}
 	}
@@ -68,7 +69,7 @@ func (c *crossplane) provideAuxiliary(object *unstructured.Unstructured) {
 		c.provideLookup(object)
 		return
 	}
-	if pvc := c.objects[key(manifest)]; pvc != nil {
+	if pvc := c.Objects[model.Key(manifest)]; pvc != nil {
 		pvc.SetAnnotations(labels.Merge(pvc.GetAnnotations(), manifest.GetAnnotations()))
 		return
 	}
@@ -76,7 +77,7 @@ func (c *crossplane) provideAuxiliary(object *unstructured.Unstructured) {
 	status := map[string]any{"conditions": []any{map[string]any{"type": "Ready", "status": "True"}, synced}}
 	object.Object["status"] = status
 	_, name, _ := strings.Cut(object.GetName(), "-")
-	for _, delivery := range c.objects {
+	for _, delivery := range c.Objects {
 		isDelivery := delivery.GetKind() == protocol.ObjectKind && protocol.Manifest(delivery).Object["spec"] != nil
 		if isDelivery && resourceName(delivery.GetNamespace(), deliveryOf(delivery)) == name {
 			status["atProvider"] = map[string]any{"manifest": c.clusters.workloads(protocol.Manifest(delivery))[manifest.GetKind()].Object}
@@ -90,7 +91,7 @@ func (c *crossplane) provideLookup(lookup *unstructured.Unstructured) {
 	status := map[string]any{"conditions": []any{map[string]any{"type": "Ready", "status": "False"}, synced}}
 	lookup.Object["status"] = status
 	_, wanted := c.clusters.vald(lookup)
-	for _, delivery := range c.objects {
+	for _, delivery := range c.Objects {
 		if delivery.GetKind() != protocol.ObjectKind || isAuxiliaryObject(delivery) || installed(delivery).GetUID() == "" {
 			continue
 		}
