@@ -69,52 +69,49 @@ help: ## Show all commands.
 # Packages start in this order: a long one at the end would leave a core idle. Many tests wait for servers, so four packages run at once.
 PACKAGES := ./test/history ./test/agent ./agent/... ./test/scenarios/... ./plugin/cmd/root ./...
 
-# make test leaves out the tests of definitions, installation, start-up, examples, the simulator and test tools. They need many more libraries, and most
-# take longer to link than to run. The checks of each change include them.
-NOT_QUICK := ./apis/definition/... ./apis/generate ./apis/input/... ./apis/vald/... ./function ./function/composition ./function/server \
-  ./internal/cluster ./package/... ./plugin ./plugin/lint/nodeloss ./plugin/simulator/... \
-  $(addprefix ./test/,chartparity/... e2e/... gitops monitoring portable support/... trial/...)
-
 # without PACKAGES,EXCEPT: the packages that have tests, except for some.
 without = $$(go list -find -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' $(1) | grep -vxF "$$(go list -find $(2))")
+
+# The tests name their levels themselves: see CONTRIBUTING.md. marked PATTERN: the folders with a test file that matches.
+marked = $$(grep -rlE '$(1)' --include='*_test.go' --exclude-dir=.cache . | xargs -n1 dirname | sort -u)
+# packages_from LEVELS: the packages whose level_test.go has one of these levels.
+packages_from = $(call marked,^var _ = level\.Package.level\.($(1)))
 
 # only TESTS: the value of -run for these tests.
 only = "^($$(echo $(1) | tr ' ' '|'))\$$"
 # exist TESTS,FOLDERS: fails unless the folders have these tests.
 exist = for test in $(1); do grep -rq "^func $$test(" $(2) || { echo "The Makefile names $$test, which does not exist"; exit 1; }; done
 
+# With -short, the property tests draw a fifth of their inputs.
 .PHONY: unit
 unit: ## Run the unit tests, which need no server and no tool.
-	@UNIT_TESTS_ONLY=1 $(TEST) -short $(call without,./...,$(NOT_QUICK) ./docs ./test/...)
+	@TEST_LEVEL=unit $(TEST) -short $(call without,./...,$(call packages_from,Quick|Merge))
 
 .PHONY: test
 test: $(RESTIC) ## Run the quick tests, and one case of each guarantee with a real server.
-	@$(TEST) -short -p 4 -timeout 60m $(call without,$(PACKAGES),$(NOT_QUICK))
+	@TEST_LEVEL=quick $(TEST) -short -p 4 -timeout 60m $(call without,$(PACKAGES),$(call packages_from,Merge))
+
+.PHONY: test-merge
+test-merge: test test-ci test-variants ## Run the quick tests, and the slower tests that decide whether a change is merged.
 
 .PHONY: test-all
 test-all: test-slow test-race ## Run all tests that need no API server. Some need root, PostgreSQL, Prometheus or a C compiler.
 
 .PHONY: test-slow
-test-slow: $(RESTIC) $(VERSITYGW) ## Run the quick and the slow tests, without the race detector.
-	$(TEST) -p 4 -timeout 60m $(PACKAGES)
+test-slow: $(RESTIC) $(VERSITYGW) ## Run the tests of all levels, without the race detector.
+	TEST_LEVEL=all $(TEST) -p 4 -timeout 60m $(PACKAGES)
 
-# The slow tests of these packages take most of the time of all.
-SLOWEST := ./agent/volume/... ./function/decider/vald/lifecycle ./internal/transfer ./test/agent ./test/history ./test/scenarios/... ./test/trial
-# Each change still gets these of their slow tests. They guard against the worst losses of data.
-RISKIEST := TestAnotherNodeTrustsSyncedIndexes TestSurvivesKills TestLostLengthsAreNotCopied TestRefusalComesBeforeFirstWrite \
-  TestRetentionKeepsOtherChromas TestEmptyChromaKeepsBackups TestOnCreateStartsEmptyOnlyOnProof TestKilledRestoreStartsAgain \
-  TestTornStepStopsNoBackups TestLastStepSavesAcknowledgedWrites TestVolumeEmptiedBeneathPod TestSuspectBackupOnlyAdds
+# The level merge has two parts, which .ci/run runs side by side. Packages with tests of the level all take the longest,
+# so they are one part. Neither part repeats a package that has only quick tests.
+WITH_LEVEL_ALL = $(call marked,^[[:space:]]*skip\.Below.*level\.All)
 
 .PHONY: test-ci
-test-ci: $(RESTIC) $(VERSITYGW) ## Run what make test leaves out, except for most slow tests of the packages in SLOWEST.
-	@slow=$$(grep -rlE 'skip\.(Slow|Variant)|testing\.Short' --include='*_test.go' --exclude-dir=e2e --exclude-dir=.cache . | xargs -n1 dirname | sort -u); \
-	  $(TEST) -p 4 -timeout 30m $(call without,$$slow $(NOT_QUICK),$(SLOWEST))
-	@$(call exist,$(RISKIEST),agent/volume internal/transfer test/agent)
-	@$(TEST) -timeout 30m -run $(call only,$(RISKIEST)) ./test/agent ./internal/transfer ./agent/volume
+test-ci: $(RESTIC) $(VERSITYGW) ## Run the level merge in the packages without tests of the level all.
+	@TEST_LEVEL=merge $(TEST) -p 4 -timeout 30m $(call without,$(call marked,level\.(Merge|All)),$(WITH_LEVEL_ALL))
 
 .PHONY: test-variants
-test-variants: $(RESTIC) ## Run the quick tests of the packages in SLOWEST with all their variants.
-	VARIANTS=1 $(TEST) -short -p 4 -timeout 60m $(SLOWEST)
+test-variants: $(RESTIC) $(VERSITYGW) ## Run the level merge in the packages with tests of the level all.
+	@TEST_LEVEL=merge $(TEST) -p 4 -timeout 60m $(WITH_LEVEL_ALL)
 
 # The race detector runs on all packages except these.
 # It would mostly slow down SQLite. The tests in test/agent run the same code with the race detector.
@@ -133,7 +130,7 @@ test-race: $(RESTIC) $(VERSITYGW) ## Run the tests under the race detector, exce
 
 .PHONY: test-race-ci
 test-race-ci: ## Run the quick tests of the proxy and the gateway under the race detector.
-	CGO_ENABLED=1 $(TEST) -race -short -skip '$(NO_RACE_TESTS)' $(if $(RUN),-run '$(RUN)') ./agent/access ./agent/gateway
+	TEST_LEVEL=quick CGO_ENABLED=1 $(TEST) -race -short -skip '$(NO_RACE_TESTS)' $(if $(RUN),-run '$(RUN)') ./agent/access ./agent/gateway
 
 ##@ Try the product
 

@@ -55,7 +55,8 @@ func TestEachPromiseHasQuickCase(t *testing.T) {
 		if lacks := readTests(t, path).missing(written); lacks != "" {
 			t.Errorf("promise %s: %s has no %s", promise, path, lacks)
 		}
-		if alwaysSlow(t, filepath.Join("..", path), nil, name) {
+		mark, _ := os.ReadFile(filepath.Join("..", filepath.Dir(path), "level_test.go")) // Most packages have none.
+		if strings.Contains(string(mark), "level.Merge") || alwaysSlow(t, filepath.Join("..", path), nil, name) {
 			t.Errorf("promise %s: make test leaves out %s", promise, name)
 		}
 	}
@@ -87,8 +88,8 @@ func callsSlow(body *ast.BlockStmt, cases []string, last string) (slow bool) {
 			return false
 		case *ast.CallExpr:
 			switch types.ExprString(n.Fun) {
-			case "skip.Slow", "skip.Variant", "program.S3Server":
-				slow = true
+			case "skip.Below":
+				slow = slow || types.ExprString(n.Args[1]) != "level.Quick"
 			case "quickCases":
 				slow = slow || !slices.ContainsFunc(n.Args, func(name ast.Expr) bool { return types.ExprString(name) == strconv.Quote(last) })
 			case "t.Run":
@@ -107,14 +108,15 @@ func TestSlowCaseIsReported(t *testing.T) {
 		want bool
 	}{
 		"Quick":          {`t.Parallel()`, false},
-		"WholeTest":      {`skip.Slow(t)`, true},
-		"Variant":        {`skip.Variant(t)`, true},
+		"LevelQuick":     {`skip.Below(t, level.Quick)`, false},
+		"WholeTest":      {`skip.Below(t, level.All)`, true},
+		"Variant":        {`skip.Below(t, level.Merge)`, true},
 		"QuickCase":      {`t.Run(name, func(t *testing.T) { quickCases(t, "A") })`, false},
 		"OtherQuickCase": {`t.Run(name, func(t *testing.T) { quickCases(t, "B") })`, true},
-		"ThisCase":       {`t.Run("A", func(t *testing.T) { skip.Slow(t) })`, true},
-		"AnotherCase":    {`t.Run("B", func(t *testing.T) { skip.Slow(t) })`, false},
-		"EachCase":       {`for name := range cases { t.Run(name, func(t *testing.T) { skip.Slow(t) }) }`, true},
-		"WithCondition":  {`for name := range cases { t.Run(name, func(t *testing.T) { if name != "A" { skip.Slow(t) } }) }`, false},
+		"ThisCase":       {`t.Run("A", func(t *testing.T) { skip.Below(t, level.Merge) })`, true},
+		"AnotherCase":    {`t.Run("B", func(t *testing.T) { skip.Below(t, level.Merge) })`, false},
+		"EachCase":       {`for name := range cases { t.Run(name, func(t *testing.T) { skip.Below(t, level.Merge) }) }`, true},
+		"WithCondition":  {`for name := range cases { t.Run(name, func(t *testing.T) { if name != "A" { skip.Below(t, level.Merge) } }) }`, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			got := alwaysSlow(t, "", "package p\nfunc TestIt(t *testing.T) { "+tc.body+" }", "TestIt/A")

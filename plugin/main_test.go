@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -121,7 +122,7 @@ func (c busyCommand) interrupt(tb testing.TB, signal syscall.Signal) time.Durati
 }
 
 func TestSignalsEndCommands(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	for name, command := range busyCommands() {
 		for _, signal := range []syscall.Signal{syscall.SIGINT, syscall.SIGTERM} {
 			t.Run(name+"/"+signal.String(), func(t *testing.T) { command.interrupt(t, signal) })

@@ -17,6 +17,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/mounted"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -30,7 +31,7 @@ var script string
 
 // TestJavaScriptClient connects Chroma's own client with a token and TLS to a real server.
 func TestJavaScriptClient(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	chroma := server.Start(t, server.Require(t, release), server.Options{Volume: t.TempDir()})
 	modules, err := server.JavaScriptClient(t.Context())
 	if errors.Is(err, server.ErrUnavailable) {
@@ -97,7 +98,12 @@ func TestRoutes(t *testing.T) {
 		tables = map[string]string{version: routes + addedRoutes}
 	}
 	for version, table := range tables {
-		t.Run(version, func(t *testing.T) { compareRoutes(t, version, table) })
+		t.Run(version, func(t *testing.T) {
+			if server.IsVecturaDB(version) {
+				skip.Below(t, level.Merge)
+			}
+			compareRoutes(t, version, table)
+		})
 	}
 }
 

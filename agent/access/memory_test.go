@@ -16,6 +16,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -33,7 +34,7 @@ func usedMemory() int64 {
 
 // TestClientsWithoutTokenTakeLittleMemory fills all their connections with unfinished requests, and never reads an answer.
 func TestClientsWithoutTokenTakeLittleMemory(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	const (
 		http1 = "GET / HTTP/1.1\r\nHost: a\r\n"
 		// get is GET http://a/ in HPACK. Each repetition repeats the header that was last indexed.

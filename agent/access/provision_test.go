@@ -12,12 +12,17 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/internal/token"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestTokenGetsItsDatabase(t *testing.T) {
 	for _, version := range []string{release, server.VecturaDB} {
 		t.Run(version, func(t *testing.T) {
+			if server.IsVecturaDB(version) {
+				skip.Below(t, level.Merge)
+			}
 			chroma := server.Start(t, server.Require(t, version), server.Options{Volume: t.TempDir()})
 			playProvisioning(&shared{T: t, direct: chroma.URL})
 		})

@@ -17,7 +17,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // A place is a database with the collection "items". All have the same names, except for their tenant or database.
@@ -44,7 +46,12 @@ type shared struct {
 func withEachProduct(t *testing.T, test func(*shared)) {
 	t.Helper()
 	for _, version := range []string{release, server.VecturaDB} {
-		t.Run(version, func(t *testing.T) { test(newShared(t, version)) })
+		t.Run(version, func(t *testing.T) {
+			if server.IsVecturaDB(version) {
+				skip.Below(t, level.Merge)
+			}
+			test(newShared(t, version))
+		})
 	}
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -41,7 +42,7 @@ func TestHTTP2(t *testing.T) {
 
 // TestRenewedCertificate replaces the files while the proxy runs, as the kubelet does.
 func TestRenewedCertificate(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	folder := certificate(t)
 	address := serve(t, "http://127.0.0.1:1", folder)
 	served := func() []byte {

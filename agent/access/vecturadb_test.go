@@ -7,10 +7,13 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestAddedRoutesShowOnlyTheScope(t *testing.T) {
+	skip.Below(t, level.Merge)
 	s := newShared(t, server.VecturaDB)
 	const missing, databases = "00000000-0000-4000-8000-000000000000", "/api/v2/tenants/acme%20corp/databases"
 	const count, byID, batch = databases + "_count", databases + "/by-id/", databases + "/batch/get"
@@ -53,6 +56,7 @@ func TestAddedRoutesShowOnlyTheScope(t *testing.T) {
 }
 
 func TestForkBelongsToItsDatabaseAtOnce(t *testing.T) {
+	skip.Below(t, level.Merge)
 	s := newShared(t, server.VecturaDB)
 	fork := func(token string, p place) string {
 		return s.idIn(s.send(s.proxy, token, "POST", p.path()+"/collections/"+s.ids[p]+"/fork", `{"new_name":"fork"}`))

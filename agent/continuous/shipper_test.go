@@ -27,6 +27,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/catalog"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/test/support/bulk"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/program"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
@@ -152,7 +153,7 @@ func (r *rig) stepTo(number, saved int) {
 }
 
 func TestCleanupBoundsRepository(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	r := newRig(t, "--insecure-kdf")
 	r.stepTo(stepsPerCleanup+1, fewSnapshots+2)
 	if snapshots, index, packs := r.files("snapshots/*"), r.files("index/*"), r.files("data/*/*"); len(snapshots) != 3 ||
@@ -166,7 +167,7 @@ func TestCleanupBoundsRepository(t *testing.T) {
 }
 
 func TestNoStepSavesMuchAgain(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	r := newRig(t, "--insecure-kdf")
 	for r.chain.size < sizePerJoin+smallFile {
 		r.write(500)
@@ -178,7 +179,7 @@ func TestNoStepSavesMuchAgain(t *testing.T) {
 }
 
 func TestNoRepositoryInsideContainer(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	r := newRig(t, "--insecure-kdf")
 	t.Setenv("RESTIC_REPOSITORY", filepath.Join(t.TempDir(), "backups"))
 	r.chain = nil
@@ -188,7 +189,7 @@ func TestNoRepositoryInsideContainer(t *testing.T) {
 }
 
 func TestCleanupNoticesLostFiles(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	r := newRig(t, "--insecure-kdf")
 	for _, pack := range r.files("data/*/*") {
 		must(t, os.Remove(pack))
@@ -205,7 +206,7 @@ func TestCleanupNoticesLostFiles(t *testing.T) {
 
 // The new full backup equals the server, but the last step of the earlier one does not.
 func TestChangeThatIsUndoneDuringFullBackup(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	r := newRig(t, "--insecure-kdf")
 	rename := func(name string) {
 		path := "/tenants/default_tenant/databases/default_database/collections/" + r.collection
@@ -236,7 +237,7 @@ func TestChangeThatIsUndoneDuringFullBackup(t *testing.T) {
 }
 
 func TestStepsGoOnAfterFastClock(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	r := newRig(t, "--insecure-kdf")
 	r.write(20)
 	must(t, r.fetch(t.Context()))
@@ -251,7 +252,7 @@ func TestStepsGoOnAfterFastClock(t *testing.T) {
 }
 
 func TestTornIndexStopsNoSteps(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	r := newRig(t, "--insecure-kdf")
 	must(t, os.WriteFile(filepath.Join(r.repository, "index", strings.Repeat("a", 64)), nil, 0o600))
 	for range 2 {
@@ -262,7 +263,7 @@ func TestTornIndexStopsNoSteps(t *testing.T) {
 }
 
 func TestMergedWritesNeedFullBackup(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	r := newRig(t, "--insecure-kdf")
 	for deleted, saved := range []bool{true, false} {
 		r.write(5)

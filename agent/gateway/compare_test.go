@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -46,7 +47,7 @@ func generate(random *rand.Rand, items string, version int) message {
 // TestSameAnswersAsChroma sends generated requests with a token for the whole server.
 func TestSameAnswersAsChroma(t *testing.T) {
 	c, random, requests := startChroma(t, release), rand.New(rand.NewPCG(1, 1)), 500
-	if testing.Short() {
+	if !level.Includes(level.Merge) {
 		requests = 10
 	}
 	for _, version := range []int{1, 2} {
@@ -68,7 +69,7 @@ func TestSameAnswersAsChroma(t *testing.T) {
 
 // TestManyStreams sends as many requests at once as Chroma allows on a new connection.
 func TestManyStreams(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	c := startChroma(t, release)
 	m := message{method: "POST", path: c.items + "/get", body: "{}", header: withToken("limited")}
 	for _, way := range []string{"Gateway", "ProxyWithTLS"} {

@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/agent/access"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -25,7 +26,7 @@ func TestLongFilters(t *testing.T) {
 	for _, version := range []string{release, "1.1.1", server.VecturaDB} {
 		t.Run(version, func(t *testing.T) {
 			if version != release {
-				skip.Slow(t)
+				skip.Below(t, level.Merge)
 			}
 			c, via := startChroma(t, version), speaking(t, 1)
 			send := func(address, operation, field, filter string) reply {

@@ -22,6 +22,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/access"
 	"github.com/function-chroma/function-chroma/agent/access/buffer"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/mounted"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -274,7 +275,7 @@ type zeros struct{}
 func (zeros) Read(part []byte) (int, error) { clear(part); return len(part), nil }
 
 func TestLimitsOfHeldRequests(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	for name, test := range map[string]struct {
 		requests, size int64
 		// next is the size of a body that finds no room.
@@ -323,7 +324,7 @@ func TestLimitsOfHeldRequests(t *testing.T) {
 
 // TestFullGatewayHoldsOtherClient lets one client fill the gateway during a restart.
 func TestFullGatewayHoldsOtherClient(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	for name, test := range map[string]struct {
 		requests, size int
 		// want are the numbers of the first client's requests, by their status.
@@ -433,7 +434,7 @@ func TestBusyClientDelaysNoOther(t *testing.T) {
 }
 
 func TestStalledBodyEnds(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	const longest = 500 * time.Millisecond
 	type result struct{ Read, Left bool }
 	results := make(chan result, 1)

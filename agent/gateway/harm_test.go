@@ -10,13 +10,20 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/agent/access/buffer"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestHarmfulRequestsAreRefused sends requests that break Chroma alone. The server must still apply writes afterwards.
 func TestHarmfulRequestsAreRefused(t *testing.T) {
 	for _, version := range []string{release, server.VecturaDB} {
-		t.Run(version, func(t *testing.T) { refusesHarm(t, version) })
+		t.Run(version, func(t *testing.T) {
+			if server.IsVecturaDB(version) {
+				skip.Below(t, level.Merge)
+			}
+			refusesHarm(t, version)
+		})
 	}
 }
 

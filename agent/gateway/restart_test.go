@@ -18,6 +18,7 @@ import (
 	_ "modernc.org/sqlite"
 
 	"github.com/function-chroma/function-chroma/agent/access"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -40,7 +41,7 @@ func (w withoutRetry) RoundTrip(request *http.Request) (*http.Response, error) {
 // TestRestartsFailNoRequest stops a real server as the kubelet does, while clients query, write, and create and delete collections.
 func TestRestartsFailNoRequest(t *testing.T) {
 	restarts := 10
-	if testing.Short() {
+	if !level.Includes(level.Merge) {
 		restarts = 2
 	}
 	for name, test := range map[string]struct {
@@ -49,7 +50,7 @@ func TestRestartsFailNoRequest(t *testing.T) {
 	}{"Direct": {release, false}, "BehindAgent": {release, true}, "VecturaDB": {server.VecturaDB, true}} {
 		t.Run(name, func(t *testing.T) {
 			if name != "BehindAgent" {
-				skip.Slow(t)
+				skip.Below(t, level.Merge)
 			}
 			folder, program, hidden := t.TempDir(), server.Require(t, test.version), server.FreeAddress(t)
 			address := hidden

@@ -17,6 +17,7 @@ import (
 	"golang.org/x/net/dns/dnsmessage"
 
 	"github.com/function-chroma/function-chroma/agent/access"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -30,7 +31,7 @@ const (
 
 // TestDroppedPackets runs each case in a process with its own network. The cases mostly wait, so all run at once.
 func TestDroppedPackets(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	t.Parallel()
 	cases := map[string]func(*network){
 		"PowerLoss": losesPower, "Upload": losesUpload, "SmallWrite": losesSmallWrite, "Deletion": losesDeletion,
@@ -42,7 +43,6 @@ func TestDroppedPackets(t *testing.T) {
 		cases[name](newNetwork(t))
 		return
 	}
-	skip.NeedsProgram(t)
 	trial := exec.CommandContext(t.Context(), "unshare", "--net", "sh", "-c", "ip link && iptables -w -t nat -S")
 	if output, err := trial.CombinedOutput(); err != nil {
 		skip.CannotRunf(t, "needs root, and the programs ip and iptables: %v: %s", err, output)

@@ -13,13 +13,14 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/program"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // The variables are those of restic 0.19.0 that belong to no store.
 func TestVariablesHideNoBackup(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	c, repository := newClient(t)
 	id, err := c.Backup(t.Context(), Files{Folder: filepath.Dir(fileWith(t, "records")), Names: []string{"file"}, Host: "apps/demo"})
 	must(t, err)
@@ -55,7 +56,7 @@ func TestVariablesHideNoBackup(t *testing.T) {
 
 // restic's complaint about a wrong value shows that it has got the variable.
 func TestSettingsReachRestic(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	c, _ := newClient(t)
 	for _, name := range []string{"RESTIC_COMPRESSION", "RESTIC_PACK_SIZE", "RESTIC_READ_CONCURRENCY", "RESTIC_CACERT", "RESTIC_TLS_CLIENT_CERT"} {
 		t.Run(name, func(t *testing.T) {
@@ -68,7 +69,7 @@ func TestSettingsReachRestic(t *testing.T) {
 }
 
 func TestVariablesReachStore(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	const cluster, ireland = "AWS_DEFAULT_REGION=us-west-2", "RESTIC_REPOSITORY=s3:http://s3.eu-west-1.amazonaws.com/backups"
 	for name, tc := range map[string]struct {
 		variables      []string

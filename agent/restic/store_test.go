@@ -17,6 +17,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/client-go/util/cert"
 
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/program"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -98,7 +99,7 @@ var azureCertificate = sync.OnceValues(func() ([]byte, error) {
 
 // The statuses and codes are those of Azurite 3.35.
 func TestAzureErrorsKeepTheirCause(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	for code, status := range map[string]int{"ContainerNotFound": http.StatusNotFound, "AuthorizationFailure": http.StatusForbidden} {
 		t.Run(code, func(t *testing.T) {
 			serveAllHosts(t, func(response http.ResponseWriter, _ *http.Request) {
@@ -117,7 +118,7 @@ func TestAzureErrorsKeepTheirCause(t *testing.T) {
 }
 
 func TestLostKeyOrConfigIsNamed(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	empty := func(path string) error { return os.Truncate(path, 0) }
 	flip := func(path string) error {
 		text, err := os.ReadFile(path)

@@ -13,6 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/prepare"
 	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -87,7 +88,7 @@ func restoreAt(t *testing.T, copied []byte, script string, cut, pause int64) res
 // TestRestoreKnowsRequests from the notes of batches. The test dates the server's entries, so that a second ends after a chunk.
 func TestRestoreKnowsRequests(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	const chunk, records = chromadb.Chunk, `(SELECT id FROM segments WHERE scope = 'METADATA')`
 	replay := fmt.Sprintf(`; INSERT INTO max_seq_id (segment_id, seq_id) VALUES (%s, %d) ON CONFLICT (segment_id) DO UPDATE SET seq_id = excluded.seq_id`,
 		records, afterLastDeletion)
@@ -134,7 +135,7 @@ func TestRestoreKnowsRequests(t *testing.T) {
 // TestNotesBeginAgain after another program has removed a part of them.
 func TestNotesBeginAgain(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	n := startNightly(t, t.TempDir(), 1)
 	for _, damage := range []string{
 		`DROP TABLE function_chroma_batches`, `DROP TABLE function_chroma_positions`, `DROP TRIGGER function_chroma_batch_applied`,

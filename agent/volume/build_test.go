@@ -8,6 +8,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/repair"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -16,7 +17,7 @@ import (
 // TestServersUseBuiltIndex writes to collections whose indexes this package has built.
 func TestServersUseBuiltIndex(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for _, version := range []string{"1.1.1", "1.4.1", testVersion} {
 		t.Run(version, func(t *testing.T) {
 			t.Parallel()

@@ -16,6 +16,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 	"github.com/function-chroma/function-chroma/agent/volume/prepare"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -55,7 +56,7 @@ func TestServerMakesNoCheckpointDuringWrite(t *testing.T) {
 
 // TestWriteKeepsLocksOfBackup, which reads in the same process.
 func TestWriteKeepsLocksOfBackup(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	t.Parallel()
 	folder := t.TempDir()
 	_, err := prepare.Run(t.Context(), folder, options())
@@ -77,7 +78,7 @@ func TestWriteKeepsLocksOfBackup(t *testing.T) {
 
 func TestKeepWaitsForCheckpoint(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	folder := t.TempDir()
 	_, err := prepare.Run(t.Context(), folder, options())
 	must(t, err)

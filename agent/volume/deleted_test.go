@@ -19,6 +19,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/prepare"
 	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -100,7 +101,7 @@ func (n *notes) remove() { n.call(http.MethodDelete, "/default_database/collecti
 
 func TestDeletedCollectionComesBack(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	removeDatabase := func(n *notes) { n.call(http.MethodDelete, "/default_database", nil) }
 	for name, tc := range map[string]struct {
 		version string
@@ -157,7 +158,7 @@ func TestDeletedCollectionComesBack(t *testing.T) {
 
 func TestDeletedCollectionEnds(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	type result struct {
 		Restore           string
 		Entries, Settings bool
@@ -226,7 +227,7 @@ func TestErasureRemovesLogDespiteLeftPosition(t *testing.T) {
 
 func TestDeletedCollectionGivesWay(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	folder, _ := smallVolume(t)
 	n := startNightly(t, folder, 2000)
 	n.restart(options())
@@ -250,7 +251,7 @@ func TestDeletedCollectionGivesWay(t *testing.T) {
 // TestDeletedCollectionWithoutDimensionComesBack: the server has applied none of its entries, so it has no position.
 func TestDeletedCollectionWithoutDimensionComesBack(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for _, version := range []string{testVersion, server.VecturaDB} {
 		t.Run(version, func(t *testing.T) {
 			t.Parallel()

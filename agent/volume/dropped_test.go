@@ -12,6 +12,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/prepare"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -31,7 +32,7 @@ func (n *nightly) useTriggers() error {
 
 func TestDroppedTableFailsNoRequestAfterOneRound(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	unkept := options()
 	unkept.KeepLog = false
 	watch := func(n *nightly) { must(n.t, keeper.Keep(n.t.Context(), n.folder)) }
@@ -77,7 +78,7 @@ func TestDroppedTableFailsNoRequestAfterOneRound(t *testing.T) {
 // The lost table had what a restore needs to be exact, so the restore must refuse, or name what it lacks.
 func TestDroppedTableGivesNoWrongRestore(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for table, want := range map[string]string{"history": "refused", "collections": "refused", "deleted": "refused", "segments": "lost", "settings": "lost"} {
 		for name, round := range map[string]func(*nightly){"Watch": func(*nightly) {}, "Prepare": func(n *nightly) { n.restart(options()) }} {
 			t.Run(table+name, func(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -45,7 +46,7 @@ func TestCopyWithUnnotedEditIsRefused(t *testing.T) {
 
 // The log has lost its last numbers. Without a correction, the server would skip the next writes.
 func TestEditIsCorrectedOnFullVolume(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	t.Parallel()
 	folder, occupy := smallVolume(t)
 	n := startNightly(t, folder, 2)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/prepare"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -86,7 +87,7 @@ func wantErasure(t *testing.T, folder, request string, state v1alpha1.CompactSta
 
 // TestCollectionWithoutDimensionIsErased: the server never applies the log of such a collection.
 func TestCollectionWithoutDimensionIsErased(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	t.Parallel()
 	n, erase := startNightly(t, t.TempDir(), 2), options()
 	must(t, n.chroma.Delete(t.Context(), n.collection, client.Selection{IDs: []string{"x"}}))

@@ -18,6 +18,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -62,7 +63,7 @@ func (w *writer) seen() []string {
 
 func TestCopyUnderLoadRestoresEveryWrite(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for _, version := range []string{"1.1.1", "1.4.1", testVersion} {
 		t.Run(version, func(t *testing.T) {
 			t.Parallel()

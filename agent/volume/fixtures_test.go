@@ -13,22 +13,23 @@ import (
 	"testing"
 	"time"
 
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
-// quickCases makes variants of the other cases of a table.
+// quickCases gives the other cases of a table the level merge.
 func quickCases(t *testing.T, names ...string) {
 	t.Helper()
 	if !slices.Contains(names, path.Base(t.Name())) {
-		skip.Variant(t)
+		skip.Below(t, level.Merge)
 	}
 }
 
-// scaled returns a number of records or rounds, or a tenth of it in the quick tests.
+// scaled returns a number of records or rounds, or a tenth of it below the level all.
 func scaled(count int) int {
-	if testing.Short() {
+	if !level.Includes(level.All) {
 		return count / 10
 	}
 	return count

@@ -15,6 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/prepare"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -59,7 +60,7 @@ func TestCleanedTimesAreNotRestored(t *testing.T) {
 
 // TestSecondErasureLeavesNoWords: after the first one, a merge of the full-text index keeps what marks the deleted words.
 func TestSecondErasureLeavesNoWords(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	t.Parallel()
 	n, erase := startNightly(t, t.TempDir(), 2), options()
 	n.write(1)

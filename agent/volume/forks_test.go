@@ -11,8 +11,10 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func numbered(from, to int) (records client.Records) {
@@ -24,6 +26,7 @@ func numbered(from, to int) (records client.Records) {
 
 // TestRestoreHasNoPartOfFork: VecturaDB creates a fork first, and then copies its records in pages of 1,000.
 func TestRestoreHasNoPartOfFork(t *testing.T) {
+	skip.Below(t, level.All)
 	t.Parallel()
 	for name, tc := range map[string]struct {
 		// records of the source, and the entries of the fork at the restored second.

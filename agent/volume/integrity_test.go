@@ -17,6 +17,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -96,7 +97,7 @@ func TestEachStepShowsItsProgress(t *testing.T) {
 }
 
 func TestTruncatedDatabaseKeepsIndex(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	data, _ := documents(t, server.Require(t, testVersion), true)
 	info, err := os.Stat(filepath.Join(data, sqlite.Database))
 	must(t, err)

@@ -14,6 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
 	"github.com/function-chroma/function-chroma/internal/versions"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -100,7 +101,7 @@ func TestKeep(t *testing.T) {
 }
 
 func TestFullVolumeGetsNoLog(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	program := server.Require(t, testVersion)
 	folder, occupy := smallVolume(t)
 	data, want := documents(t, program, false)

@@ -24,6 +24,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -146,7 +147,7 @@ func (n *nightly) nightAt(at time.Time) (string, int) {
 
 func TestCompactionKeepsHistory(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	const hour, future = time.Hour, -5000 * time.Hour
 	type restored struct {
 		Night     string
@@ -239,7 +240,7 @@ func TestUnknownServersAreNotCompacted(t *testing.T) {
 // TestHistoryGivesWayFirst on a volume of 32 MB, where each night takes 0.8 MB.
 func TestHistoryGivesWayFirst(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	folder, _ := smallVolume(t)
 	n := startNightly(t, folder, 2000)
 	want := func(when string, state v1alpha1.VolumeState, shortened bool) {
@@ -307,7 +308,7 @@ func TestHistoryGivesWayFirst(t *testing.T) {
 // TestFullVolumeIsProtectedAgain: an earlier agent has let the history fill the volume.
 func TestFullVolumeIsProtectedAgain(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for name, nightsWithoutLog := range map[string]int{"LogPurged": 2, "LogNotYetPurged": 0} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -336,7 +337,7 @@ func TestFullVolumeIsProtectedAgain(t *testing.T) {
 
 // TestOldEntriesGiveWayToMissingVectors of another collection, although the volume is not full.
 func TestOldEntriesGiveWayToMissingVectors(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	t.Parallel()
 	folder, _ := smallVolume(t)
 	n := startNightly(t, folder, 2000)
@@ -389,7 +390,7 @@ func TestRewindKeepsEachDigit(t *testing.T) {
 
 // TestRequestSurvivesOlderAgent, which drops it from the state.
 func TestRequestSurvivesOlderAgent(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	t.Parallel()
 	n, _ := afterNights(t, 1)
 	erase := options()
@@ -406,7 +407,7 @@ func TestRequestSurvivesOlderAgent(t *testing.T) {
 
 // TestUnappliedDeletionIsNotErased: the server was killed between its log and its tables.
 func TestUnappliedDeletionIsNotErased(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	t.Parallel()
 	n, erase := startNightly(t, t.TempDir(), 2), options()
 	n.write(1)
@@ -425,7 +426,7 @@ func TestUnappliedDeletionIsNotErased(t *testing.T) {
 // TestCompactionWaitsForCheckpoint of the server, because of SQLite's WAL-reset bug.
 func TestCompactionWaitsForCheckpoint(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	n := startNightly(t, t.TempDir(), 2)
 	n.write(3)
 	other, err := chromadb.OpenAny(t.Context(), n.folder, sqlite.OpenRunning)
@@ -458,7 +459,7 @@ func TestCompactionWaitsForCheckpoint(t *testing.T) {
 
 // Beside a reader, like a backup, SQLite cannot use its WAL again, so a compaction would take space.
 func TestCompactionWaitsForLongReader(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	t.Parallel()
 	n, _ := afterNights(t, 3)
 	reader, err := chromadb.OpenAny(t.Context(), n.folder, sqlite.OpenStopped)

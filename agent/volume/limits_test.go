@@ -20,8 +20,10 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
 	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // configure a new collection with one record.
@@ -51,6 +53,7 @@ func (s *shared) sums() (all [][sha256.Size]byte) {
 
 // TestLimitsAreThoseOfTheServer tries each border from both sides, where Chroma stores it with and without a schema.
 func TestLimitsAreThoseOfTheServer(t *testing.T) {
+	skip.Below(t, level.All)
 	values := map[string][]float64{
 		"batch_size": {1, 2, 1e6}, "ef_construction": {0, 1, 4096, 4097}, "ef_search": {0, 1, 4096, 4097},
 		"max_neighbors": {1, 2, 128, 129}, "resize_factor": {0.5, 1, 10, 10.5}, "sync_threshold": {1, 2, 4096, 4097},
@@ -98,6 +101,7 @@ func TestLimitsAreThoseOfTheServer(t *testing.T) {
 }
 
 func TestSettingsOutsideLimitsAreRefusedUntilFixed(t *testing.T) {
+	skip.Below(t, level.All)
 	s := newShared(t)
 	s.start("1.5.9")
 	s.configure("large", "sync_threshold", 10000)
@@ -132,6 +136,7 @@ func TestSettingsOutsideLimitsAreRefusedUntilFixed(t *testing.T) {
 }
 
 func TestUnreadableSettingsAreRefused(t *testing.T) {
+	skip.Below(t, level.All)
 	s := newShared(t)
 	s.start(testVersion)
 	s.configure("large", "sync_threshold", 10000)
@@ -147,6 +152,7 @@ func TestUnreadableSettingsAreRefused(t *testing.T) {
 
 // TestLimitsDoNotStopServerThatRan without the agent, or with an older one.
 func TestLimitsDoNotStopServerThatRan(t *testing.T) {
+	skip.Below(t, level.All)
 	s := newShared(t)
 	s.start("1.5.9")
 	s.configure("large", "sync_threshold", 10000)

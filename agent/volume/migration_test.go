@@ -18,6 +18,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -108,7 +109,7 @@ func keepWhile(t *testing.T, folder string, answers bool) {
 
 // TestAdditionsStopNoMigration compares each change of a column or a table with the same change in a database that only Chroma has written.
 func TestAdditionsStopNoMigration(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	t.Parallel()
 	alone := onlyTables(t)
 	//nolint:unqueryvet // This migration copies all columns of any table.

@@ -18,6 +18,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/prepare"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -70,7 +71,7 @@ func mixUps() map[string]mixUp {
 // TestVecturaDBServesMixedUpIndexes: between the two writes of each index, only the vectors change, so all counts and sizes still fit.
 func TestVecturaDBServesMixedUpIndexes(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for _, writer := range []string{server.VecturaDB, testVersion} {
 		t.Run(writer, func(t *testing.T) {
 			t.Parallel()
@@ -90,7 +91,7 @@ func TestVecturaDBServesMixedUpIndexes(t *testing.T) {
 // TestQuickCheckFindsMixedUpIndexes has a volume for each case, because one finding causes the full check of all collections.
 func TestQuickCheckFindsMixedUpIndexes(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for _, name := range []string{"past-" + fileIDs, "later-" + fileIDs, "unwritten-empty"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -105,7 +106,7 @@ func TestQuickCheckFindsMixedUpIndexes(t *testing.T) {
 // TestForeignIndexFeedsNoLog: the files of another collection have the same IDs, and the log cannot show that their vectors are wrong.
 func TestForeignIndexFeedsNoLog(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	s := newShared(t)
 	s.mixUp(server.VecturaDB, map[string]mixUp{"mixed": mixUps()["earlier-all"]})
 	const entries = ` FROM embeddings_queue WHERE id = 'id-5' AND substr(topic, -36) = (SELECT id FROM collections WHERE name = 'mixed')`

@@ -6,12 +6,13 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/agent/volume/keeper"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestCollectionWithoutNeighborsIsRepaired(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	t.Parallel()
 	const zero = `{"hnsw":{"max_neighbors":0}}`
 	for name, tc := range map[string]struct {

@@ -24,8 +24,10 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 const (
@@ -155,6 +157,7 @@ func (s *shared) restore(at time.Time) *shared {
 }
 
 func TestNoRecordInheritsAcrossProducts(t *testing.T) {
+	skip.Below(t, level.All)
 	t.Parallel()
 	for name, tc := range map[string]struct{ deletes, adds string }{
 		"VecturaDB":           {server.VecturaDB, server.VecturaDB},
@@ -191,6 +194,7 @@ func TestNoRecordInheritsAcrossProducts(t *testing.T) {
 }
 
 func TestChromaIsProtectedAfterVecturaDB(t *testing.T) {
+	skip.Below(t, level.All)
 	t.Parallel()
 	s := newShared(t)
 	s.start(testVersion)
@@ -214,6 +218,7 @@ func TestChromaIsProtectedAfterVecturaDB(t *testing.T) {
 }
 
 func TestVecturaDBGetsAllVectors(t *testing.T) {
+	skip.Below(t, level.All)
 	t.Parallel()
 	program := server.Require(t, server.VecturaDB)
 	changes := damages()
@@ -249,6 +254,7 @@ func TestVecturaDBGetsAllVectors(t *testing.T) {
 
 // TestVecturaDBLoadsCollectionWithoutIndex: the index of a backup is not built if it would have no records.
 func TestVecturaDBLoadsCollectionWithoutIndex(t *testing.T) {
+	skip.Below(t, level.All)
 	t.Parallel()
 	s := newShared(t)
 	s.start(server.VecturaDB)
@@ -262,6 +268,7 @@ func TestVecturaDBLoadsCollectionWithoutIndex(t *testing.T) {
 }
 
 func TestChromaStartsAfterUnappliedSparseWrites(t *testing.T) {
+	skip.Below(t, level.All)
 	t.Parallel()
 	s := newShared(t)
 	s.start(server.VecturaDB)
@@ -289,6 +296,7 @@ func TestChromaStartsAfterUnappliedSparseWrites(t *testing.T) {
 }
 
 func TestSparseVectorsThatChromaOverwritesStayGone(t *testing.T) {
+	skip.Below(t, level.All)
 	t.Parallel()
 	s := newShared(t)
 	s.start(server.VecturaDB)
@@ -308,6 +316,7 @@ func TestSparseVectorsThatChromaOverwritesStayGone(t *testing.T) {
 }
 
 func TestLogOfVecturaDBIsBounded(t *testing.T) {
+	skip.Below(t, level.All)
 	t.Parallel()
 	s := newShared(t)
 	s.start(testVersion)
@@ -337,6 +346,7 @@ func TestLogOfVecturaDBIsBounded(t *testing.T) {
 }
 
 func TestRestoreHasSparseVectorsAndForks(t *testing.T) {
+	skip.Below(t, level.All)
 	t.Parallel()
 	s := newShared(t)
 	s.start(server.VecturaDB)
@@ -371,6 +381,7 @@ func TestRestoreHasSparseVectorsAndForks(t *testing.T) {
 
 // TestPurgedLogGetsSparseVectors: the agent adopts a volume whose log VecturaDB has deleted.
 func TestPurgedLogGetsSparseVectors(t *testing.T) {
+	skip.Below(t, level.All)
 	t.Parallel()
 	s := newShared(t)
 	s.running = server.Start(t, server.Require(t, server.VecturaDB), server.Options{Volume: s.folder})
@@ -392,6 +403,7 @@ func TestPurgedLogGetsSparseVectors(t *testing.T) {
 }
 
 func TestErasureRemovesSparseVectors(t *testing.T) {
+	skip.Below(t, level.All)
 	t.Parallel()
 	for _, version := range []string{server.VecturaDB, testVersion} {
 		t.Run(version, func(t *testing.T) {
@@ -425,6 +437,7 @@ func TestErasureRemovesSparseVectors(t *testing.T) {
 }
 
 func TestVecturaDBRecoversFromBadEntry(t *testing.T) {
+	skip.Below(t, level.All)
 	t.Parallel()
 	s := newShared(t)
 	s.start(server.VecturaDB)

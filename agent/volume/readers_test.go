@@ -20,6 +20,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
 	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -139,7 +140,7 @@ func keepLockedAt(t *testing.T, original string, turn int64) (folder string, tur
 
 // Without WAL, a write of the server can fail any read. That says nothing about the data.
 func TestKeepReportsEachLockedRead(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	t.Parallel()
 	n := startNightly(t, t.TempDir(), 2)
 	n.withoutWAL()
@@ -331,7 +332,7 @@ func TestWriteLeavesLockOfOwnReader(t *testing.T) {
 }
 
 func TestCompactionWaitsForReaderUnlessVolumeIsFull(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	t.Parallel()
 	for name, tc := range map[string]struct {
 		deleted bool

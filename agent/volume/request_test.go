@@ -11,6 +11,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -18,7 +19,7 @@ import (
 // TestRestoreSplitsNoRequest without notes of batches. The server writes the entries, and the test dates them so that a second ends between two chunks.
 func TestRestoreSplitsNoRequest(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	const chunk, all = 5461, 2*5461 + 10
 	n, records := startNightly(t, t.TempDir(), 1), client.Records{}
 	n.chroma = patientClient(n.running)

@@ -15,6 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -25,14 +26,14 @@ import (
 func withSHA256(t *testing.T, version string) string {
 	t.Helper()
 	folder := t.TempDir()
-	skip.NeedsProgram(t)
+	skip.Below(t, level.Quick)
 	must(t, exec.CommandContext(t.Context(), "tar", "-xzf", "testdata/sha256.tar.gz", "-C", folder, version).Run())
 	return filepath.Join(folder, version)
 }
 
 // Rows of migrations that would stop the server are converted, or refused with the cause.
 func TestOtherFormOfMigrationsIsServed(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	t.Parallel()
 	program := server.Require(t, testVersion)
 	for name, tc := range map[string]struct{ writer, edit string }{

@@ -29,6 +29,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/compatibility"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/internal/versions"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -60,11 +61,11 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// onlyCurrent skips other versions of the server in short tests.
+// onlyCurrent leaves other versions of the server to the level all.
 func onlyCurrent(t *testing.T, version string) {
 	t.Helper()
 	if version != testVersion {
-		skip.Slow(t)
+		skip.Below(t, level.All)
 	}
 }
 
@@ -250,7 +251,7 @@ func TestDamagedIndexIsBuiltAgain(t *testing.T) {
 	})
 	t.Run("EachDamage", func(t *testing.T) {
 		t.Parallel()
-		skip.Slow(t)
+		skip.Below(t, level.All)
 		damageAndRepair(t, killAtRandom, append(slices.Sorted(maps.Keys(damages())), "intact")...)
 	})
 }
@@ -313,7 +314,7 @@ func damageAndRepair(t *testing.T, interrupt func(t *testing.T, folder string), 
 // TestDamageWithoutLogLosesNoDocuments: the server answers requests to a collection whose vectors are lost, and does not crash.
 func TestDamageWithoutLogLosesNoDocuments(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	program := server.Require(t, testVersion)
 	folder, _, want := writeData(t, program, false, []string{"damaged", "intact"})
 	v, err := chromadb.Open(t.Context(), folder, sqlite.OpenStopped)
@@ -361,7 +362,7 @@ func TestDamageWithoutLogLosesNoDocuments(t *testing.T) {
 // TestBlockedIndexAnswersWithErrors: the server must neither build the index nor crash.
 func TestBlockedIndexAnswersWithErrors(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for _, version := range []string{testVersion, "1.1.1"} {
 		program := server.Require(t, version)
 		folder, _ := documents(t, program, true)
@@ -383,7 +384,7 @@ func TestBlockedIndexAnswersWithErrors(t *testing.T) {
 
 func TestIntactIndexCompletesTheLog(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	program := server.Require(t, testVersion)
 	folder, _, want := writeData(t, program, false, []string{"plain", "cosine"})
 	v, err := chromadb.Open(t.Context(), folder, sqlite.OpenStopped)
@@ -414,7 +415,7 @@ func TestIntactIndexCompletesTheLog(t *testing.T) {
 
 // TestCompletedLogRestoresIndex: the index is damaged, but it has the only copy of some vectors.
 func TestCompletedLogRestoresIndex(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	t.Parallel()
 	program := server.Require(t, testVersion)
 	folder, want := documents(t, program, true)
@@ -442,7 +443,7 @@ func TestCompletedLogRestoresIndex(t *testing.T) {
 
 // TestIgnoredAdditionIsNotTrusted: Chroma ignores the addition of an existing record, but the log has its vector.
 func TestIgnoredAdditionIsNotTrusted(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	t.Parallel()
 	program := server.Require(t, testVersion)
 	folder, want := documents(t, program, false)

@@ -11,12 +11,15 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/prepare"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestVecturaDBLoadsIndexWithoutLengths: only a cosine index uses length.bin, but VecturaDB refuses each index if that file is too short.
 func TestVecturaDBLoadsIndexWithoutLengths(t *testing.T) {
+	skip.Below(t, level.All)
 	t.Parallel()
 	s := newShared(t)
 	s.start(server.VecturaDB)
@@ -31,6 +34,7 @@ func TestVecturaDBLoadsIndexWithoutLengths(t *testing.T) {
 
 // TestVecturaDBServesRecordsWithoutVectors: the log was purged and the index is lost, as in an incomplete backup.
 func TestVecturaDBServesRecordsWithoutVectors(t *testing.T) {
+	skip.Below(t, level.All)
 	t.Parallel()
 	s := newShared(t)
 	s.running = server.Start(t, server.Require(t, server.VecturaDB), server.Options{Volume: s.folder})

@@ -11,6 +11,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/prepare"
 	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -23,7 +24,7 @@ func warns(t *testing.T, folder string, with prepare.Options) bool {
 }
 
 func TestWarningLastsUntilServerStarts(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	t.Parallel()
 	program := server.Require(t, testVersion)
 	data, _ := documents(t, program, false)

@@ -12,13 +12,14 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/prepare"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // Each case changes vectors, but not the time of their file. So only a full check builds the index again.
 func TestAnotherNodeTrustsSyncedIndexes(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	t.Parallel()
 	program := server.Require(t, testVersion)
 	const quick, full = v1alpha1.VolumeIntact, v1alpha1.VolumeIndexRebuilt

@@ -11,13 +11,16 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/prepare"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestUnknownFormatWithSparseWritesRefusesChroma follows the advice of the refusal. A known server with one more migration stands for a
 // later preview.
 func TestUnknownFormatWithSparseWritesRefusesChroma(t *testing.T) {
+	skip.Below(t, level.All)
 	t.Parallel()
 	const later = "1.0.0-preview.9"
 	s := newShared(t)
@@ -61,6 +64,7 @@ func TestUnknownFormatWithSparseWritesRefusesChroma(t *testing.T) {
 }
 
 func TestVecturaDBIsJudgedOnFolderWithoutRecord(t *testing.T) {
+	skip.Below(t, level.All)
 	t.Parallel()
 	for writer, want := range map[string]v1alpha1.VolumeState{"1.1.1": v1alpha1.VolumeRefused, "1.5.9": v1alpha1.VolumeIntact} {
 		s := newShared(t)

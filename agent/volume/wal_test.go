@@ -14,6 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -160,7 +161,7 @@ func TestHandlesShareTheFileWithLocks(t *testing.T) {
 
 // Without the gap, the write would ignore the readers in the end, and fail a request that reads and then writes.
 func TestInsistingWriteMakesGapBetweenReads(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	t.Parallel()
 	n, db := besideIdleServer(t)
 	stopReading, stopRequesting := n.keepReading(), n.keepRequesting()

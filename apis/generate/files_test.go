@@ -8,6 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"sigs.k8s.io/yaml"
 
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -16,7 +17,7 @@ import (
 const annotationLimit = 256 * 1024
 
 func TestGeneratedFiles(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	files, err := generate(root)
 	if err != nil {
 		t.Fatal(err)

@@ -17,12 +17,13 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/settings"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/requests"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestUnusableDefaultImageStopsOnlyChromasThatNeedIt(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	const variable, field = "variable CHROMA_DEFAULT_IMAGE", "images.default in the installation's settings"
 	const before, after = "docker.io/chromadb/chroma:1.5.8", "docker.io/chromadb/chroma:1.5.9"
 	cases := map[string]struct {

@@ -11,6 +11,7 @@ import (
 	fnv1 "github.com/crossplane/function-sdk-go/proto/v1"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/requests"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -137,7 +138,7 @@ func TestDesiredObjectsHaveNoUID(t *testing.T) {
 }
 
 func TestMemoryDoesNotGrow(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	fn, template := requests.NewFunction(t, requests.Start), requests.Settled(t)
 	heap := func() uint64 {
 		runtime.GC()

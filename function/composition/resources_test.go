@@ -10,6 +10,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/requests"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -27,7 +28,7 @@ func TestRequestAboveLimitChangesNothing(t *testing.T) {
 	for field, tc := range cases {
 		t.Run(field, func(t *testing.T) {
 			if field != "spec.resources" {
-				skip.Slow(t)
+				skip.Below(t, level.Merge)
 			}
 			c, err := simulator.New(simulator.Config{Composites: []simulator.Composite{{
 				Kind: chroma.GroupVersionKind(), Function: requests.NewFunction(t, requests.Start),

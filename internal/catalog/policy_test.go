@@ -12,6 +12,7 @@ import (
 
 	gocmp "github.com/google/go-cmp/cmp"
 
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/program"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -62,7 +63,7 @@ func sortedIDs(all []Snapshot) (ids []string) {
 }
 
 func TestPolicyEqualsThatOfRestic(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	t.Setenv("RESTIC_REPOSITORY", t.TempDir())
 	t.Setenv("RESTIC_PASSWORD", "correct-horse")
 	restic, random := program.Restic(t), rand.New(rand.NewPCG(1, 2))

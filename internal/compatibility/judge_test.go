@@ -12,6 +12,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -471,7 +472,7 @@ func TestProductChangeNeedsStartedVersion(t *testing.T) {
 }
 
 func TestOverridesOfEachStep(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	for _, from := range numbers() {
 		for _, to := range numbers() {
 			rule := ruleOf(from, to)

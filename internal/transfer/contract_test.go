@@ -5,6 +5,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/transfer"
 	"github.com/function-chroma/function-chroma/internal/transfer/archive"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 	"github.com/function-chroma/function-chroma/test/support/stores"
 )
@@ -33,7 +34,7 @@ func TestContract(t *testing.T) {
 	for _, version := range []string{chroma, oldChroma, vecturaDB} {
 		t.Run(version, func(t *testing.T) {
 			if version != chroma {
-				skip.Slow(t)
+				skip.Below(t, level.All)
 			}
 			stores.Contract(t, stores.Backend{Target: start(t, version, nil).api(), Collection: contracted("acme")})
 		})

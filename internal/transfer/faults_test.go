@@ -18,13 +18,14 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/transfer"
 	"github.com/function-chroma/function-chroma/test/support/dataset"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // The text of the quota is that of Chroma's source. No server with quotas can run here.
 func TestAdaptsToLimits(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	data := dataset.Generate(5, 1200, modern)
 	from := start(t, chroma, data)
 	var calls atomic.Int64
@@ -54,7 +55,7 @@ func TestAdaptsToLimits(t *testing.T) {
 }
 
 func TestLargeRecordsArrive(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	records := map[string]dataset.Record{}
 	for i, size := range []int{3, 3, 3, 9, 0} {
 		records[strconv.Itoa(i)] = dataset.Record{Vector: []float32{1}, Metadata: map[string]any{"large": strings.Repeat("x", size<<20)}}
@@ -66,7 +67,7 @@ func TestLargeRecordsArrive(t *testing.T) {
 }
 
 func TestFailedRecordIsNamed(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	docs := dataset.Default("docs")
 	good := dataset.Generator{Rand: rand.New(rand.NewPCG(6, 0))}.Records(1100, 2)
 	with := func(records map[string]dataset.Record) dataset.Data {
@@ -129,7 +130,7 @@ func (s *system) kill() {
 
 // VecturaDB survives a kill without the agent.
 func TestSurvivesKills(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	data := dataset.Generate(8, 6000, modern)
 	from, to := start(t, vecturaDB, data), start(t, vecturaDB, nil)
 	ctx, interrupt := context.WithCancel(t.Context())
@@ -155,7 +156,7 @@ func TestSurvivesKills(t *testing.T) {
 }
 
 func TestLastPassAfterWritersIsExact(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	g := dataset.Generator{Rand: rand.New(rand.NewPCG(9, 0))}
 	docs, records := dataset.Default("docs"), g.Records(3000, 4)
 	data, untouched := dataset.Data{docs: {Space: "l2", Records: records}}, slices.Sorted(maps.Keys(records))
@@ -200,7 +201,7 @@ func hundredRecords() (dataset.Place, dataset.Data) {
 }
 
 func TestMovedRecordsHideNoOthers(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	docs, data := hundredRecords()
 	from, to := start(t, chroma, data), start(t, chroma, nil)
 	order, pages := slices.Sorted(maps.Keys(data[docs].Records)), 0

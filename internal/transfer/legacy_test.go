@@ -21,6 +21,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/transfer"
 	"github.com/function-chroma/function-chroma/internal/transfer/chromaapi"
 	"github.com/function-chroma/function-chroma/test/support/dataset"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -28,7 +29,7 @@ import (
 // legacy serves a folder of Chroma 0.6.3, from test/applications/folders.py. Each name ends with the real distance.
 func legacy(t *testing.T) *system {
 	s := &system{TB: t, volume: t.TempDir()}
-	skip.NeedsProgram(t)
+	skip.Below(t, level.Quick)
 	must(t, exec.CommandContext(t.Context(), "tar", "-xzf", "testdata/0.6.3.tar.gz", "-C", s.volume).Run())
 	s.serve(chroma)
 	return s
@@ -53,7 +54,7 @@ func (s *system) wrongSpaces() (wrong []string) {
 }
 
 func TestRealDistanceIsKept(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	from := legacy(t)
 	_, folder := save(t, from.api())
 	for name, version := range map[string]string{"Copy": chroma, "Restore": chroma, "CopyToOld": oldChroma, "CopyToFirstSchemas": firstSchemas, "CopyToVecturaDB": vecturaDB} {
@@ -95,7 +96,7 @@ func TestRealDistanceIsKept(t *testing.T) {
 }
 
 func TestTargetIsAskedForItsDistance(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	data := dataset.Data{dataset.Default("unmarked-cosine"): {Space: "l2", Records: map[string]dataset.Record{"a": {Vector: make([]float32, 4)}}}}
 	report := compare(t, start(t, chroma, data).api(), legacy(t).api(), transfer.Options{}).Report()
 	wantSentence(t, report.Problems(), "the distance cosine instead of l2")
@@ -107,7 +108,7 @@ func TestTargetIsAskedForItsDistance(t *testing.T) {
 
 // A backup without searches is like one of e7d5cfa4, whose agent relays no search either.
 func TestUnknownDistanceIsSaid(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	from := legacy(t).behind(func(c call) (int, string) {
 		return map[string]int{"POST query": http.StatusMethodNotAllowed}[c.verb], ""
 	})
@@ -127,7 +128,7 @@ func TestUnknownDistanceIsSaid(t *testing.T) {
 }
 
 func TestOldNames(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	with := func(keys ...string) dataset.Collection {
 		records := map[string]dataset.Record{}
 		for i, key := range keys {
@@ -183,7 +184,7 @@ func TestOldNames(t *testing.T) {
 }
 
 func TestDamagedCollectionDelaysNoOther(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	g := dataset.Generator{Rand: rand.New(rand.NewPCG(10, 0))}
 	from, to := start(t, chroma, dataset.Data{dataset.Default("broken"): {Space: "l2", Records: g.Records(1100, 2)}}), start(t, chroma, nil)
 	headers, _ := filepath.Glob(filepath.Join(from.volume, "*", "header.bin"))
@@ -223,7 +224,7 @@ func TestFirstVersionsGetAdvice(t *testing.T) {
 }
 
 func TestRenamedKeyLosesNoValue(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	record := dataset.Record{Vector: []float32{1}, Metadata: map[string]any{"a": "x", "b": "y"}}
 	from, to := start(t, chroma, dataset.Data{dataset.Default("docs"): {Space: "l2", Records: map[string]dataset.Record{"one": record}}}), start(t, chroma, nil)
 	report, _ := transfer.Run(t.Context(), from.api(), to.api(), transfer.Options{RenameKeys: map[string]string{"a": "b"}}, nil)

@@ -17,6 +17,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/transfer"
 	"github.com/function-chroma/function-chroma/test/support/dataset"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -45,7 +46,7 @@ func (s *system) restartWithLengths(t *testing.T, version string, lengths ...flo
 }
 
 func TestLostLengthsAreNotCopied(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	for name, tc := range map[string]struct {
 		version string
 		length  float32
@@ -82,7 +83,7 @@ func TestLostLengthsAreNotCopied(t *testing.T) {
 
 // For the lengths that a short file lacks, the server takes whatever its memory has.
 func TestStrayLengthsOverwriteNothing(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	g := dataset.Generator{Rand: rand.New(rand.NewPCG(13, 0))}
 	shared := g.Records(1000, 8)
 	data := cosineDocs(shared, g.Records(1, 8))
@@ -110,7 +111,7 @@ func TestStrayLengthsOverwriteNothing(t *testing.T) {
 }
 
 func TestOneLostVectorMakesCollectionSuspect(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	const cause = "suspect, because its index has lost vectors"
 	g := dataset.Generator{Rand: rand.New(rand.NewPCG(17, 0))}
 	shared := cosineDocs(g.Records(999, 8))
@@ -157,7 +158,7 @@ func scaled(records map[string]dataset.Record, factor float32) map[string]datase
 }
 
 func TestFailureOfTargetBlamesNoSource(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	g := dataset.Generator{Rand: rand.New(rand.NewPCG(15, 0))}
 	before := g.Records(50, 8)
 	from, to := start(t, chroma, cosineDocs(scaled(before, 2), g.Records(1, 8))), start(t, chroma, cosineDocs(before))
@@ -170,7 +171,7 @@ func TestFailureOfTargetBlamesNoSource(t *testing.T) {
 }
 
 func TestHealthySourceIsNotSuspect(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	records, data := dataset.Generator{Rand: rand.New(rand.NewPCG(19, 0))}.Records(12, 32), dataset.Data{}
 	for _, space := range []string{"l2", "ip", "cosine"} {
 		for _, factor := range []float32{0, 1e-23, 1e18} {
@@ -188,7 +189,7 @@ func TestHealthySourceIsNotSuspect(t *testing.T) {
 }
 
 func TestWritersMakeNoSourceSuspect(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	from := start(t, chroma, cosineDocs(zeroVectors(1)))
 	embedded := map[string]dataset.Record{"zero-0": {Vector: []float32{1, 2, 3, 4, 5, 6, 7, 8}}}
 	var searches atomic.Int64
@@ -208,7 +209,7 @@ func TestWritersMakeNoSourceSuspect(t *testing.T) {
 }
 
 func TestRescalingsOfClientsAreCopied(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	cases := map[string]struct {
 		records int
 		change  func(float32) float32
@@ -250,7 +251,7 @@ func failSearchesByID(c call) (int, string) {
 }
 
 func TestZerosOfClientsAreCopied(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	others := dataset.Generator{Rand: rand.New(rand.NewPCG(12, 0))}.Records(100, 8)
 	for _, version := range []string{oldChroma, chroma, vecturaDB} {
 		t.Run(version, func(t *testing.T) {
@@ -269,7 +270,7 @@ func TestZerosOfClientsAreCopied(t *testing.T) {
 }
 
 func TestOnlyExactIndexCanContradictItself(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	from := start(t, chroma, cosineDocs(zeroVectors(1))).behind(func(c call) (int, string) {
 		return map[string]int{"POST query": http.StatusOK}[c.verb], `{"ids": [["a"]], "distances": [[0.5]], "embeddings": [[[0,0,0,0,0,0,0,0]]]}`
 	})

@@ -15,6 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/internal/transfer"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/stores"
 )
 
@@ -90,7 +91,7 @@ func (c counting) Count(context.Context, transfer.Collection) (int, error) {
 }
 
 func TestVerifiedMeansEqual(t *testing.T) {
-	runs := map[bool]uint64{true: 1000, false: 10_000}[testing.Short()]
+	runs := map[bool]uint64{false: 1000, true: 10_000}[level.Includes(level.All)]
 	first, _ := strconv.ParseUint(os.Getenv("RAPID_SEED"), 10, 64)
 	results := map[string]uint64{}
 	for seed := first * runs; seed < (first+1)*runs && !t.Failed(); seed++ {

@@ -15,14 +15,15 @@ import (
 	"github.com/function-chroma/function-chroma/internal/transfer"
 	"github.com/function-chroma/function-chroma/internal/transfer/chromaapi"
 	"github.com/function-chroma/function-chroma/test/support/dataset"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // The data goes from server to server, and then through a backup into the first kind of server.
 func TestDataGoesAround(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	records := 1100
-	if testing.Short() {
+	if !level.Includes(level.All) {
 		records = 60
 	}
 	for name, tc := range map[string]struct {
@@ -37,7 +38,7 @@ func TestDataGoesAround(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			if name != "Chroma" {
-				skip.Slow(t)
+				skip.Below(t, level.All)
 			}
 			data := dataset.Generate(1, records, tc.can)
 			from := start(t, tc.versions[0], data)
@@ -106,7 +107,7 @@ func TestOptionsDecideWhatIsLost(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			if name != "Delete" {
-				skip.Slow(t)
+				skip.Below(t, level.All)
 			}
 			to := start(t, chroma, collection(theirs, old))
 			plan := compare(t, from.behind(refuseWrites), to.api(), tc.options)
@@ -141,7 +142,7 @@ func TestWritesAfterComparisonStay(t *testing.T) {
 }
 
 func TestSelectionAndNames(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	data := dataset.Generate(3, 40, modern)
 	from := start(t, chroma, data)
 	type names = []string
@@ -179,7 +180,7 @@ func TestSelectionAndNames(t *testing.T) {
 }
 
 func TestRefusalComesBeforeFirstWrite(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	one := func(space string, dimension int) dataset.Data {
 		return dataset.Data{dataset.Default("plain"): {Space: space, EmbeddingFunction: "default", Records: map[string]dataset.Record{"a": {Vector: make([]float32, dimension)}}}}
 	}
@@ -208,7 +209,7 @@ func TestRefusalComesBeforeFirstWrite(t *testing.T) {
 }
 
 func TestCollectionChangesAfterComparison(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	docs := dataset.Default("docs")
 	data := dataset.Data{docs: {Space: "l2", Records: map[string]dataset.Record{"a": {Vector: []float32{1}}}}}
 	theirs := dataset.Data{docs: {Space: "l2", Metadata: map[string]any{"owner": "client"}}}
@@ -237,7 +238,7 @@ func TestCollectionChangesAfterComparison(t *testing.T) {
 }
 
 func TestLateCollectionsAreNamed(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	rebuilt := dataset.Data{dataset.Default("rebuilt"): {Space: "l2"}}
 	from := start(t, chroma, rebuilt)
 	source := chromaapi.New(chromaapi.Config{URL: from.running.URL, Loading: func(int) error { return from.client.DeleteCollection(t.Context(), "rebuilt") }})
@@ -252,7 +253,7 @@ func TestLateCollectionsAreNamed(t *testing.T) {
 }
 
 func TestInheritedListsAreRemoved(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	with := func(metadata map[string]any) dataset.Data {
 		return dataset.Data{dataset.Default("docs"): {Space: "l2", Records: map[string]dataset.Record{"a": {Vector: []float32{1}, Metadata: metadata}}}}
 	}

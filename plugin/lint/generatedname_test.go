@@ -8,11 +8,12 @@ import (
 
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/render"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestLintWarnsOfGeneratedName(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	const (
 		backup   = "backup: {schedule: '@daily', repositorySecret: {name: a}}"
 		valdBase = "{apiVersion: vald.vdaas.org/v1, kind: ValdOperatorRelease, spec: {" + backup + "}}"

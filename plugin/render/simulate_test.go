@@ -11,6 +11,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/plugin/preview"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -72,7 +73,7 @@ func TestLintObjectsAsSimulationDoes(t *testing.T) {
 
 // TestQuickSimulationGivesSameObjects as the one with real times and all managed fields.
 func TestQuickSimulationGivesSameObjects(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	vald, err := os.ReadFile("../../examples/vald-single.yaml")
 	if err != nil {
 		t.Fatal(err)

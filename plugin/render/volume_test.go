@@ -11,6 +11,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -50,7 +51,7 @@ func TestSuppliedPVCHasRecordedData(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			if name != "Upgrade" {
-				skip.Slow(t)
+				skip.Below(t, level.Merge)
 			}
 			s := clusterOf(t, strings.Replace(chromaWith("image: 'docker.io/chromadb/chroma:"+tc.wanted+"'"), "{name: demo}",
 				"{name: demo, annotations: {"+tc.annotations+"}}", 1)+boundPVC(tc.uid, tc.recorded))

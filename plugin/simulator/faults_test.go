@@ -8,11 +8,12 @@ import (
 
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestCrashAfterAnyWrite(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	for _, after := range []bool{false, true} {
 		for n := 1; n < 24; n++ {
 			c := newFake(t, &fake{}, nil)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -216,7 +217,7 @@ func TestRestoredSnapshot(t *testing.T) {
 }
 
 func TestSameSeedSameRun(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	run := func(seed uint64) []string {
 		var log []string
 		f := &fake{}

@@ -14,6 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 	"github.com/function-chroma/function-chroma/test/support/faults"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -101,7 +102,7 @@ func (w *walk) disturb(t *rapid.T) {
 // TestRandomWalk disturbs a server in every way there is. Whatever happened, the rules of the API server hold after
 // every write, and once the disturbances end everything settles, nothing without an owner is left and the server runs.
 func TestRandomWalk(tb *testing.T) {
-	skip.Slow(tb)
+	skip.Below(tb, level.Merge)
 	rapid.Check(tb, func(t *rapid.T) {
 		w := &walk{}
 		f := &fake{change: replaceEnded}

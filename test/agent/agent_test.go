@@ -17,6 +17,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -32,11 +33,16 @@ func productOf(version string) string {
 	return "chroma"
 }
 
-// withEachProduct runs a test with Chroma, and with VecturaDB.
-func withEachProduct(t *testing.T, test func(t *testing.T, version string)) {
+// withEachProduct runs a test with Chroma, and from a level on also with VecturaDB.
+func withEachProduct(t *testing.T, withVecturaDB level.Level, test func(t *testing.T, version string)) {
 	t.Helper()
 	for _, version := range []string{version, server.VecturaDB} {
-		t.Run(productOf(version), func(t *testing.T) { test(t, version) })
+		t.Run(productOf(version), func(t *testing.T) {
+			if server.IsVecturaDB(version) {
+				skip.Below(t, withVecturaDB)
+			}
+			test(t, version)
+		})
 	}
 }
 
@@ -100,7 +106,7 @@ func add(t testing.TB, chroma *client.Client, collection string, first, count in
 }
 
 func TestWatchStartsRebuild(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	folder, program := t.TempDir(), server.Require(t, "1.5.9")
 	prepare(t, folder, "1.5.9")
 	_, stop := watch(t, folder)
@@ -154,7 +160,7 @@ func TestFailureStopsNoServer(t *testing.T) {
 }
 
 func TestNewVolumeKeepsLogFromFirstWrite(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for _, version := range []string{"1.1.1", "1.4.1", "1.5.9"} {
 		t.Run(version, func(t *testing.T) {
 			folder := t.TempDir()

@@ -20,12 +20,15 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/catalog"
 	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
-func TestBackupHasEveryAcknowledgedWrite(t *testing.T) { withEachProduct(t, backupHasEveryWrite) }
+func TestBackupHasEveryAcknowledgedWrite(t *testing.T) {
+	withEachProduct(t, level.All, backupHasEveryWrite)
+}
 
 func backupHasEveryWrite(t *testing.T, version string) {
 	f := startVersion(t, version, 1500)
@@ -69,7 +72,7 @@ func backupHasEveryWrite(t *testing.T, version string) {
 }
 
 func TestRetentionKeepsOtherChromas(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	f := start(t, 0)
 	secret := f.store.secret("demo", password)
 	other := f.mustBackup(t, secret, "--uid=other")
@@ -161,7 +164,7 @@ func TestOnlyBackupsReadData(t *testing.T) {
 
 // TestDataOfStoppedServerIsRestored from any installation, with restic alone on that side. Chroma has deleted most of the log there.
 func TestDataOfStoppedServerIsRestored(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	f, folder := start(t, 0), t.TempDir()
 	running := server.Start(t, server.Require(t, version), server.Options{Volume: folder})
 	f.chroma = client.New(running.URL)
@@ -197,7 +200,7 @@ func TestDataOfStoppedServerIsRestored(t *testing.T) {
 }
 
 func TestRestoreLogsProgress(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	f := start(t, 0)
 	secret := f.store.secret("old", password)
 	plainRestic(t, secret, "init", "--repository-version=1") // It has no compression.

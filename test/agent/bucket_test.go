@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -27,7 +28,7 @@ func (s *shipping) reported() (events report.ContinuousEvents) {
 
 // A lifecycle rule expires the oldest files first.
 func TestExpiredKeyIsReported(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	t.Parallel()
 	const cause = "has lost its file config"
 	s := startShipping(t, version)
@@ -59,7 +60,7 @@ func TestExpiredKeyIsReported(t *testing.T) {
 }
 
 func TestRefusedDeletionsAreReported(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	t.Parallel()
 	const fix = "s3:DeleteObject"
 	f := newFixture(t, version)

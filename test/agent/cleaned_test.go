@@ -11,6 +11,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/internal/coverage"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -18,7 +19,7 @@ import (
 
 // TestRefusalAfterCleanedLogNamesWhatWorks deletes the old entries as chromadb-ops does, and asks for a time that only they had.
 func TestRefusalAfterCleanedLogNamesWhatWorks(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for name, restart := range map[string]bool{"AfterStart": true, "WithoutStart": false} {
 		t.Run(name, func(t *testing.T) {
 			f := start(t, 0)

@@ -24,6 +24,7 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/coverage"
 	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -152,8 +153,8 @@ func (s *shipping) wantPresent() {
 }
 
 func TestStepsRestoreLostVolume(t *testing.T) {
-	skip.Variant(t)
-	withEachProduct(t, func(t *testing.T, version string) {
+	skip.Below(t, level.Merge)
+	withEachProduct(t, level.All, func(t *testing.T, version string) {
 		s, ctx := startShipping(t, version), t.Context()
 		first := contentsOf(t, s.chroma)
 		s.upsert("new", 400, 800)
@@ -177,7 +178,7 @@ func TestStepsRestoreLostVolume(t *testing.T) {
 }
 
 func TestIdleServerWritesNothingToStore(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	s, writes := startShipping(t, version), atomic.Int64{}
 	s.upsert("new", 0, 10)
 	s.awaitSaved()
@@ -205,7 +206,7 @@ func TestIdleServerWritesNothingToStore(t *testing.T) {
 }
 
 func TestStepsAfterEvents(t *testing.T) { //nolint:tparallel // Its servers need the machine.
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	restart := func(s *shipping, between func(), flags ...string) {
 		s.stop()
 		between()
@@ -290,7 +291,7 @@ func TestStepsAfterEvents(t *testing.T) { //nolint:tparallel // Its servers need
 }
 
 func TestStepsAfterCompactLackErasedText(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	s := startShipping(t, version)
 	s.store.stop()
 	s.upsert("kept", 0, 1)
@@ -318,7 +319,7 @@ func TestStepsAfterCompactLackErasedText(t *testing.T) {
 }
 
 func TestLostStepFailsRestore(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	s := startShipping(t, version)
 	s.upsert("new", 0, 10)
 	want := contentsOf(t, s.chroma)
@@ -355,7 +356,7 @@ func TestLostStepFailsRestore(t *testing.T) {
 }
 
 func TestRestoreNamesWhatStepsLack(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	s := startShipping(t, version)
 	s.upsert("new", 500, 100)
 	s.awaitSaved()
@@ -377,7 +378,7 @@ func TestRestoreNamesWhatStepsLack(t *testing.T) {
 }
 
 func TestTwoClustersKeepTheirSteps(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	first, second := startShipping(t, version), startShipping(t, version)
 	second.kill()
 	second.secret = first.secret

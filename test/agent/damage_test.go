@@ -21,6 +21,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -162,7 +163,7 @@ func (r smallRepository) wantNewBackup(t *testing.T, secret []string, name strin
 
 // Without EACH_FILE, which make histories sets, it damages only one kind of file in each way.
 func TestEachFileDamaged(t *testing.T) { //nolint:tparallel // Its servers need the machine.
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	r := newSmallRepository(t)
 	for how, fault := range map[string]func(string) error{"empty": empty, "delete": os.Remove, "flip": flip} {
 		for origin, files := range r.files {
@@ -197,7 +198,7 @@ func TestEachFileDamaged(t *testing.T) { //nolint:tparallel // Its servers need 
 
 // A power failure of the store leaves all files of the last step empty.
 func TestTornStepStopsNoBackups(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	r := newSmallRepository(t)
 	if records, asked := r.recover(t, r.damaged(t, empty, r.files["step 2"]...)); records != 30 || !asked {
 		t.Errorf("want the 30 records of the first step after a question, got %d, %t", records, asked)
@@ -249,7 +250,7 @@ func largestPack(t *testing.T, in *store) string {
 }
 
 func TestStoreThatReturnsNoData(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	f := start(t, 0)
 	add(t, f.chroma, f.collection, 0, 10)
 	secret := f.store.secret("demo", password)

@@ -18,6 +18,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/transfer/archive"
 	"github.com/function-chroma/function-chroma/internal/transfer/chromaapi"
 	"github.com/function-chroma/function-chroma/test/support/dataset"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -33,7 +34,7 @@ type frontend struct {
 }
 
 func TestTransferWithDistributedServers(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	address := os.Getenv("CHROMA_DISTRIBUTED_URL")
 	if address == "" {
 		skip.CannotRunf(t, "Set CHROMA_DISTRIBUTED_URL to the frontend of a distributed Chroma without tokens")
@@ -49,7 +50,7 @@ func TestTransferWithDistributedServers(t *testing.T) {
 
 // A single node merges the parts of a record as the real servers do.
 func TestTransferThroughDistributedGateway(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	single, _ := url.Parse(server.Start(t, server.Require(t, version), server.Options{Volume: t.TempDir()}).URL)
 	routes := http.NewServeMux()
 	routes.Handle("/", httputil.NewSingleHostReverseProxy(single))

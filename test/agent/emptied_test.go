@@ -20,6 +20,7 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -70,7 +71,7 @@ func wantRefilled(t *testing.T, secret []string, folder, version string, want ma
 }
 
 func TestEmptiedVolumeIsFilledInPlace(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	f := start(t, 1000)
 	secret, want := f.store.secret("demo", password), contentsOf(t, f.chroma)
 	f.mustBackup(t, secret)
@@ -118,8 +119,8 @@ func TestEmptiedVolumeIsFilledInPlace(t *testing.T) {
 }
 
 func TestVolumeEmptiedBeneathPod(t *testing.T) {
-	skip.Slow(t)
-	withEachProduct(t, func(t *testing.T, version string) {
+	skip.Below(t, level.Merge)
+	withEachProduct(t, level.Merge, func(t *testing.T, version string) {
 		f, message, proxy := newFixture(t, version), filepath.Join(folderWith(t, "message", ""), "message"), server.FreeAddress(t)
 		pod := []string{"--folder=" + f.folder, "--termination-log=" + message, "--relayed=" + message + ".last"}
 		must(t, agent(t, append([]string{"prepare", "--pvc=1", "--version=" + productOf(version) + "=" + version}, pod...)...).Run())
@@ -186,8 +187,8 @@ func TestVolumeEmptiedBeneathPod(t *testing.T) {
 }
 
 func TestResetIsNoLoss(t *testing.T) {
-	skip.Slow(t)
-	withEachProduct(t, func(t *testing.T, version string) {
+	skip.Below(t, level.All)
+	withEachProduct(t, level.All, func(t *testing.T, version string) {
 		folder, memory := t.TempDir(), loss.Memory(filepath.Join(t.TempDir(), "memory"))
 		prepare(t, folder, version)
 		must(t, memory.Begin(folder))

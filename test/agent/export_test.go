@@ -13,6 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/transfer"
 	"github.com/function-chroma/function-chroma/internal/transfer/chromaapi"
 	"github.com/function-chroma/function-chroma/test/support/dataset"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -20,7 +21,7 @@ import (
 
 // VecturaDB has forks too. TestDistributedBackup uses distributed Chroma and Postgres.
 func TestExportReadsForks(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	running := server.Start(t, server.Require(t, server.VecturaDB), server.Options{Volume: t.TempDir()})
 	chroma, data := client.New(running.URL), dataset.Generate(1, 100, dataset.Abilities{})
 	must(t, data.Load(t.Context(), chroma))

@@ -19,12 +19,13 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestFailedBackupLeavesServerAlone(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	f := start(t, 1000)
 	secret := f.store.secret("demo", password)
 	last := fmt.Sprintf("\nchroma_last_backup_timestamp_seconds %g\n", float64(f.mustBackup(t, secret).Time.Unix()))
@@ -106,7 +107,7 @@ func (f fixture) backUpIntoOutage(t *testing.T) (command *exec.Cmd, terminationL
 }
 
 func TestBackupContinuesWhenStoreReturns(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	t.Parallel()
 	f := start(t, 1000)
 	command, log, endOutage := f.backUpIntoOutage(t)
@@ -127,7 +128,7 @@ func TestBackupContinuesWhenStoreReturns(t *testing.T) {
 
 // TestBackupWithoutStore ends when Kubernetes stops it, and says why it did not succeed.
 func TestBackupWithoutStore(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	t.Parallel()
 	f := start(t, 1000)
 	command, log, _ := f.backUpIntoOutage(t)
@@ -149,7 +150,7 @@ func TestBackupWithoutStore(t *testing.T) {
 // TestLostFilesAreSavedAgain after a lifecycle rule of the bucket has deleted data that a new backup shares with an old one. The
 // backups report the damage for as long as the repository has it.
 func TestLostFilesAreSavedAgain(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	f := start(t, 1000)
 	secret := f.store.secret("demo", password)
 	f.mustBackup(t, secret)
@@ -171,7 +172,7 @@ func TestLostFilesAreSavedAgain(t *testing.T) {
 }
 
 func TestKilledRestoreStartsAgain(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	f := start(t, 1000)
 	secret, folder := f.store.secret("demo", password), t.TempDir()
 	f.mustBackup(t, secret)
@@ -196,7 +197,7 @@ func TestKilledRestoreStartsAgain(t *testing.T) {
 
 // TestLostNodeStopsNoBackups after it took a backup with it. restic's locks stay in the repository.
 func TestLostNodeStopsNoBackups(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	f := start(t, 1000)
 	secret, restic := f.store.secret("new", password), restic(t)
 	backup := func() *exec.Cmd {
@@ -222,7 +223,7 @@ func TestLostNodeStopsNoBackups(t *testing.T) {
 
 // TestTwoFirstBackups create the same repository: the second one finds none yet, and replaces the configuration of the first one.
 func TestTwoFirstBackups(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	f := start(t, 100)
 	restic, script, aside, secret := restic(t), filepath.Join(t.TempDir(), "restic"), t.TempDir(), f.store.secret("shared", password)
 	second := agent(t, append(f.arguments(t), "--uid=other", "--restic="+restic, "--termination-log="+os.DevNull)...)

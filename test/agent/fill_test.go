@@ -19,6 +19,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/catalog"
 	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -67,7 +68,7 @@ func fillCommand(folder string) []string {
 func foundJSON(found report.Found) string { return `"found":"` + string(found) + `"` }
 
 func TestOnCreateStartsEmptyOnlyOnProof(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	s, none := startStore(t), foundJSON(report.FoundNoBackup)
 	answering := func(status int) string {
 		proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(status) }))
@@ -137,7 +138,7 @@ func TestOnCreateStartsEmptyOnlyOnProof(t *testing.T) {
 }
 
 func TestInterruptedCreationIsFinished(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	s := startStore(t)
 	s.create("first")
 	stopping := filepath.Join(t.TempDir(), "restic")
@@ -159,7 +160,7 @@ func TestInterruptedCreationIsFinished(t *testing.T) {
 }
 
 func TestFillRepeatsItsResult(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	f := start(t, 500)
 	defer f.stop()
 	secret := f.store.secret("demo", password)
@@ -184,7 +185,7 @@ func TestFillRepeatsItsResult(t *testing.T) {
 }
 
 func TestFillKeepsItsSnapshot(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	f := start(t, 500)
 	f.stop()
 	// A user's snapshot of a whole volume has the files of that volume's restore.

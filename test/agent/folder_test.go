@@ -8,12 +8,13 @@ import (
 	"testing"
 
 	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestRestoreOfUsersSnapshot(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	parent := t.TempDir()
 	must(t, exec.CommandContext(t.Context(), "tar", "-xzf", "../../agent/volume/testdata/sha256.tar.gz", "-C", parent, "1.5.9").Run(),
 		os.WriteFile(filepath.Join(parent, "notes"), nil, 0o600))

@@ -16,6 +16,7 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/history"
 	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -41,7 +42,7 @@ func getWithToken(t *testing.T, url, token string) (status int, body string) {
 }
 
 func TestHistoryCountsWritesOfServer(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	const readOnly = "fedcba9876543210"
 	folder, tokens, proxy := t.TempDir(), t.TempDir(), server.FreeAddress(t)
 	if err := errors.Join(os.WriteFile(filepath.Join(tokens, "app"), []byte(token), 0o600), os.WriteFile(filepath.Join(tokens, "reader.a"), []byte(readOnly), 0o600)); err != nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/backupport"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/support/dataset"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -20,7 +21,6 @@ import (
 // withUnknownFormat returns a server whose database looks like that of a later release.
 func withUnknownFormat(t *testing.T, data dataset.Data) fixture {
 	t.Helper()
-	skip.Slow(t)
 	f := fixture{TB: t, version: version, backups: server.FreeAddress(t), store: startStore(t), folder: t.TempDir(), password: filepath.Join(t.TempDir(), "password")}
 	f.knows(password)
 	f.store.create("demo")
@@ -56,6 +56,7 @@ func (s *store) size() (bytes int64) {
 }
 
 func TestUnknownFormatIsBackedUpThroughAPI(t *testing.T) {
+	skip.Below(t, level.All)
 	data := dataset.Generate(1, 3000, dataset.Abilities{Lists: true, Schemas: true})
 	f := withUnknownFormat(t, data)
 	defer f.stop()
@@ -114,6 +115,7 @@ func TestUnknownFormatIsBackedUpThroughAPI(t *testing.T) {
 }
 
 func TestBackupCannotWriteThroughAgent(t *testing.T) {
+	skip.Below(t, level.All)
 	f := withUnknownFormat(t, dataset.Data{dataset.Default("docs"): {Space: "l2"}})
 	defer f.stop()
 	f.mustBackup(t, f.store.secret("demo", password))

@@ -14,6 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -38,7 +39,7 @@ func (f fixture) addUnloggedCollection(name string) {
 
 // TestIncompleteBackupReplacesNoCompleteOne: it saves the other collections, and only its ID restores it.
 func TestIncompleteBackupReplacesNoCompleteOne(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	f := start(t, 500)
 	secret := f.store.secret("demo", password)
 	complete := f.mustBackup(t, secret)

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -101,7 +102,7 @@ func (s stoppable) writeUntilStop() <-chan int {
 }
 
 func TestLastStepSavesAcknowledgedWrites(t *testing.T) { //nolint:tparallel // Its servers need the machine.
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	for name, tc := range map[string]struct {
 		version string
 		tokens  bool

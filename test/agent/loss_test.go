@@ -15,6 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/valdclient"
 	"github.com/function-chroma/function-chroma/test/e2e/vald/standin"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -43,7 +44,7 @@ func wantLoss(t *testing.T, got, larger v1alpha1.BackupStatus, text string) {
 }
 
 func TestLargerBackupStaysUntilConfirmed(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	const keep = "--keep=last=1"
 	f := start(t, 500)
 	secret := f.store.secret("demo", password)
@@ -98,7 +99,7 @@ func valdWith(t *testing.T, counts ...int) string {
 }
 
 func TestLossesOfVald(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	folder := t.TempDir()
 	secret := []string{"RESTIC_REPOSITORY=" + folder, "RESTIC_PASSWORD=" + password}
 	export := func(uid string, counts ...int) (status v1alpha1.BackupStatus) {

@@ -13,6 +13,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/program"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -50,7 +51,7 @@ var buildAgent = sync.OnceValues(func() (string, error) {
 
 func agent(t testing.TB, arguments ...string) *exec.Cmd {
 	t.Helper()
-	skip.NeedsProgram(t)
+	skip.Below(t, level.Quick)
 	path, err := buildAgent()
 	if err != nil {
 		t.Fatal(err)

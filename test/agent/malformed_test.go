@@ -13,6 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -47,7 +48,7 @@ func (f fixture) stored() state.State {
 }
 
 func TestDamageThatBackupFindsLasts(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	s := startShipping(t, version)
 	s.upsert("old", 0, 500)
 	want := contentsOf(t, s.chroma)
@@ -86,7 +87,7 @@ func TestDamageThatBackupFindsLasts(t *testing.T) {
 }
 
 func TestAgentFindsDamageByItself(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	f := start(t, 500)
 	f.stop()
 	for table, isAtStart := range map[string]bool{"sqlite_schema": true, "migrations": true, "acquire_write": true, "max_seq_id": true, "segments": false} {

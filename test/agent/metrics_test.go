@@ -9,13 +9,14 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestMetricsNeedNoToken(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	folder := t.TempDir()
 	prepare(t, folder, version)
 	running := server.Start(t, server.Require(t, version), server.Options{Volume: folder})

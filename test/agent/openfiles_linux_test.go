@@ -11,13 +11,14 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/function-chroma/function-chroma/internal/sizing"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestServerGetsHardLimitOfOpenFiles(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	const collections, soft, hard = 270, 1024, 4096
 	// Node raises its own limit, which the program in Chroma's image does not. So the test lowers it after the start.
 	start := func(folder string) *server.Server {

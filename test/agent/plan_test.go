@@ -19,6 +19,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/transfer/archive"
 	"github.com/function-chroma/function-chroma/internal/transfer/chromaapi"
 	"github.com/function-chroma/function-chroma/test/support/dataset"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -43,7 +44,7 @@ func points(values map[string]float32) map[string]dataset.Record {
 }
 
 func TestImportIntoChromaInUse(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	s, source, target, docs := startStore(t), emptyChroma(t), emptyChroma(t), dataset.Default("docs")
 	s.create("demo")
 	secret, chroma, folder := s.secret("demo", password), client.New(target), t.TempDir()
@@ -121,7 +122,7 @@ func TestImportIntoChromaInUse(t *testing.T) {
 }
 
 func TestPlanNamesItsOwnSteps(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	s, address, folder := startStore(t), emptyChroma(t), t.TempDir()
 	s.create("demo")
 	secret := s.secret("demo", password)

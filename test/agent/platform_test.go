@@ -22,6 +22,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/decider/singlenode/objects"
 	"github.com/function-chroma/function-chroma/function/shared/workload"
 	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -29,7 +30,7 @@ import (
 
 // TestBackupAndRestoreNeedNoKeys in their Secret. As with EKS Pod Identity, the Pod has a token, for which a service gives it the keys.
 func TestBackupAndRestoreNeedNoKeys(t *testing.T) {
-	skip.Slow(t) // It needs S3.
+	skip.Below(t, level.All) // It needs S3.
 	f := start(t, 10)
 	issuer := httptest.NewServer(http.HandlerFunc(func(response http.ResponseWriter, request *http.Request) {
 		if request.Header.Get("Authorization") != token {
@@ -82,7 +83,7 @@ func startWithFamily(t *testing.T, program server.Program, folder string, family
 }
 
 func TestPodWithOnlyIPv6(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	const pod = "fd00::10"
 	program := server.Require(t, version)
 	if !inNetwork(t, "ip address add "+pod+"/128 dev lo") {

@@ -9,11 +9,12 @@ import (
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestListingReadsChosenBackup(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	r := newSmallRepository(t)
 	read := func(secret []string, id string) (string, bool) {
 		command := agent(t, "snapshots", "--of=apps/demo", "--restic="+restic(t), "--termination-log="+os.DevNull)

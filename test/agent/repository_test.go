@@ -21,6 +21,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/repository"
 	"github.com/function-chroma/function-chroma/internal/catalog"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -61,7 +62,7 @@ func recorded(t *testing.T) (program repository.Repository, commands func() []st
 
 // TestPruneIsNoDamage: another Chroma deletes its backups after the check has read the index, and before it lists the files.
 func TestPruneIsNoDamage(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	s := startStore(t)
 	s.create("demo")
 	s.saveRandom("apps/demo")
@@ -86,7 +87,7 @@ func TestPruneIsNoDamage(t *testing.T) {
 
 // TestCheckWithoutLockHasNoResult, even if the repository is damaged.
 func TestCheckWithoutLockHasNoResult(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	s := startStore(t)
 	s.create("demo")
 	s.saveRandom("apps/demo")
@@ -127,7 +128,7 @@ func (s *store) addUser(key, secret string) {
 
 // restic alone would repeat most of these requests for 15 minutes.
 func TestRefusalOfStoreEndsQuickly(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	t.Parallel()
 	f := start(t, 100)
 	f.store.addUser("GUESTCHROMA", "Gu3st.s3cret")
@@ -184,7 +185,7 @@ func TestRefusalOfStoreEndsQuickly(t *testing.T) {
 
 // TestRevokedKeyEndsBackup that has begun, and has restic's lock.
 func TestRevokedKeyEndsBackup(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	f := start(t, 100)
 	revoked, mutex := false, sync.Mutex{}
 	secret := f.store.behind(func(request *http.Request) {
@@ -202,7 +203,7 @@ func TestRevokedKeyEndsBackup(t *testing.T) {
 
 // TestListWaitsForStore for a moment: a NetworkPolicy can refuse the first connections of a new Pod.
 func TestListWaitsForStore(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	s := startStore(t)
 	s.create("demo")
 	s.stop()
@@ -219,7 +220,7 @@ func TestListWaitsForStore(t *testing.T) {
 
 // No user may be waiting for a restore, so it outlasts a restart of the store.
 func TestRestoreWaitsForStore(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	t.Parallel()
 	s := startStore(t)
 	s.create("demo")

@@ -17,6 +17,7 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/coverage"
 	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -57,7 +58,7 @@ func byID(t testing.TB, chroma *client.Client, collection string) map[string][]a
 	return all
 }
 
-func TestRestoreToSecond(t *testing.T) { withEachProduct(t, restoreToSecond) }
+func TestRestoreToSecond(t *testing.T) { withEachProduct(t, level.All, restoreToSecond) }
 
 func restoreToSecond(t *testing.T, version string) {
 	f, ctx := startVersion(t, version, 0), t.Context()
@@ -121,7 +122,7 @@ func restoreToSecond(t *testing.T, version string) {
 
 // TestRefusalIsDownloadedOnce, although the kubelet starts the container again and again.
 func TestRefusalIsDownloadedOnce(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	f := start(t, 500)
 	secret := f.store.secret("demo", password)
 	endSecond()

@@ -4,12 +4,13 @@ import (
 	"testing"
 
 	"github.com/function-chroma/function-chroma/agent/repository"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestEmptyChromaKeepsBackups: a user can notice only after many backups that the data was lost.
 func TestEmptyChromaKeepsBackups(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	f := start(t, 500)
 	secret := f.store.secret("demo", password)
 	full := f.mustBackup(t, secret)

@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -17,8 +18,8 @@ import (
 
 // TestWatchReportsStall runs the program, which ends to report a changed status.
 func TestWatchReportsStall(t *testing.T) {
-	skip.Slow(t)
-	withEachProduct(t, func(t *testing.T, version string) {
+	skip.Below(t, level.All)
+	withEachProduct(t, level.All, func(t *testing.T, version string) {
 		folder, message := t.TempDir(), filepath.Join(t.TempDir(), "message")
 		must(t, os.WriteFile(message, nil, 0o600)) // The kubelet creates it.
 		prepare(t, folder, version)

@@ -13,6 +13,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/wait"
 
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/program"
 	"github.com/function-chroma/function-chroma/test/support/server"
 )
@@ -70,7 +71,7 @@ const storeKey, storeSecret = "ROOTCHROMA", "R00t.s3cret~c0de"
 func startStore(t testing.TB) *store {
 	t.Helper()
 	s := &store{TB: t, folder: t.TempDir()}
-	if testing.Short() {
+	if !level.Includes(level.Merge) {
 		return s
 	}
 	s.program, s.address = program.S3Server(t), server.FreeAddress(t)

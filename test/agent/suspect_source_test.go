@@ -11,6 +11,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/transfer"
 	"github.com/function-chroma/function-chroma/internal/transfer/archive"
 	"github.com/function-chroma/function-chroma/test/support/dataset"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -25,7 +26,7 @@ func wantDefaultTenant(t *testing.T, address string, want dataset.Data) {
 }
 
 func TestSuspectBackupOnlyAdds(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	values := map[string]float32{}
 	for i := range 1000 { // The server then saves its index.
 		values[strconv.Itoa(i)] = float32(i)
@@ -57,7 +58,7 @@ func TestSuspectBackupOnlyAdds(t *testing.T) {
 }
 
 func TestCopyObeysSuspicionOfPlugin(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	docs := func(version string, values map[string]float32) dataset.Data {
 		return dataset.Data{dataset.Default("docs"): {Space: "l2", Metadata: map[string]any{"version": version}, Records: points(values)}}
 	}

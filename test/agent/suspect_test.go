@@ -11,13 +11,14 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/volume/state"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestWarningSurvivesSignalsAndErrors(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	data := t.TempDir()
 	running := server.Start(t, server.Require(t, version), server.Options{Volume: data})
 	chroma := client.New(running.URL)

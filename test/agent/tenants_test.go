@@ -6,12 +6,13 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/sysdb"
 	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestTenantsFailWithoutPostgres(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	began := time.Now()
 	command := agent(t, arguments.Write(&arguments.Tenants{Postgres: "postgres://" + server.FreeAddress(t) + "/sysdb"})...)
 	command.Env = append(command.Env, "SYSDB_USERNAME=n4me", "SYSDB_PASSWORD=pa55")

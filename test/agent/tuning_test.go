@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -127,8 +128,8 @@ func loadTwin(t *testing.T, version string) (folder string, large corpus) {
 }
 
 func TestTuningChangesNoAnswer(t *testing.T) {
-	skip.Slow(t)
-	withEachProduct(t, func(t *testing.T, version string) {
+	skip.Below(t, level.All)
+	withEachProduct(t, level.All, func(t *testing.T, version string) {
 		plain, large := loadTwin(t, version)
 		for flag, want := range map[string]string{"--tuning=Standard": onlyIndexes, forLargeCollection: fullyTuned} {
 			tuned := copyOfFolder(t, plain)
@@ -141,7 +142,7 @@ func TestTuningChangesNoAnswer(t *testing.T) {
 
 // VecturaDB has later migrations than Chroma, and runs them here without the agent.
 func TestTunedFolderMigrates(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	plain, large := loadTwin(t, version)
 	tuned := copyOfFolder(t, plain)
 	prepare(t, tuned, version, forLargeCollection)
@@ -149,7 +150,7 @@ func TestTunedFolderMigrates(t *testing.T) {
 }
 
 func TestTuningFollowsDeletions(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	folder := t.TempDir()
 	prepare(t, folder, version, forLargeCollection)
 	chroma := serveFolder(t, version, folder)
@@ -171,7 +172,7 @@ func TestTuningFollowsDeletions(t *testing.T) {
 }
 
 func TestTuningFollowsEachStart(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	folder, _ := loadTwin(t, version)
 	for _, start := range []struct {
 		name, version string
@@ -194,7 +195,7 @@ func TestTuningFollowsEachStart(t *testing.T) {
 
 // The tuning of a new volume, its removal and its return all happen within the steps of one full backup.
 func TestStepsContinueAcrossTuning(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	s := startShipping(t, version)
 	s.await("the tuning", func() bool { return tuningOf(t, s.folder) == onlyIndexes })
 	s.stop()

@@ -19,6 +19,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/internal/valdclient"
 	"github.com/function-chroma/function-chroma/test/e2e/vald/standin"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -86,7 +87,7 @@ func (v *fragileVald) restoreLatest(mode string) (message string, succeeded bool
 }
 
 func TestNewVectorsHideNoLostIndex(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	v := newFragileVald(t)
 	v.insert(0, "kept", 420)
 	v.insert(1, "lost", 454)
@@ -117,7 +118,7 @@ func TestNewVectorsHideNoLostIndex(t *testing.T) {
 }
 
 func TestRestoreIsBaselineOfVald(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	v := newFragileVald(t)
 	v.insert(0, "saved", 20)
 	good := v.backUp()

@@ -7,6 +7,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/plugin/terminal"
 	"github.com/function-chroma/function-chroma/test/support/golden"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -31,7 +32,7 @@ func (o *outputs) of(command string) string {
 
 // TestDemo plays the whole demo, and draws the picture of the README from its output.
 func TestDemo(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	server.Require(t, version)
 	t.Chdir("../..")
 	shown := &outputs{}

@@ -20,6 +20,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 	"github.com/function-chroma/function-chroma/test/support/faults"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 	"github.com/function-chroma/function-chroma/test/support/workloads"
 )
@@ -95,7 +96,7 @@ func (w *world) course() (argo, flux []health) {
 
 // TestChangeIsProgressingUntilItsEnd: an early Healthy would start the next sync wave, and an early Degraded would fail the sync.
 func TestChangeIsProgressingUntilItsEnd(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	type change struct {
 		name  string
 		to    any
@@ -135,7 +136,7 @@ func TestChangeIsProgressingUntilItsEnd(t *testing.T) {
 }
 
 func TestHealthAfterFailures(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	cases := map[string]struct {
 		play func(*world)
 		want verdict
@@ -210,7 +211,7 @@ func TestChangeWithoutFunction(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			if name != "FunctionFails" {
-				skip.Slow(t)
+				skip.Below(t, level.Merge)
 			}
 			w := newWorld(t, singleNode, tc.claims)
 			must(t, w.Settle(steps))

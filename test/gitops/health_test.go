@@ -15,6 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/test/releases"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -62,7 +63,7 @@ func (with tools) judge(t *testing.T, objects []*unstructured.Unstructured, name
 
 // The health checks for Argo CD and Flux show a refused upgrade, a failed backup and a failed server.
 func TestHealthOfScenarios(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	cases := map[string]verdict{
 		"ready":          both(healthy, "PodReady"),
 		"backup":         both(healthy, "PodReady"),

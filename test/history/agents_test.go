@@ -23,6 +23,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/releases"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -158,7 +159,7 @@ func (h *history) wantIntactForEarlierAgents(folder string) {
 	h.t.Helper()
 	for _, release := range releasesWithAgent(h.t) {
 		h.t.Run(release, func(t *testing.T) {
-			skip.Slow(t) // It compiles the release.
+			skip.Below(t, level.All) // It compiles the release.
 			back := history{t: t, version: h.version}
 			back.wantIntactForAgentOf(release, folder)
 		})

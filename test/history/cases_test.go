@@ -17,6 +17,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -48,7 +49,7 @@ func (h *history) send(s *served, verb string, first, count int) {
 // TestDataOfChroma0IsProtected before any release of 1.x has opened it: after its first server, a power failure loses nothing.
 func TestDataOfChroma0IsProtected(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	files, err := filepath.Glob("testdata/*.tar.gz")
 	must(t, err)
 	archives := map[string]string{}
@@ -78,7 +79,7 @@ func TestDataOfChroma0IsProtected(t *testing.T) {
 
 func TestIndexOfChroma0Stays(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for name, tc := range map[string]struct {
 		archive string
 		added   int
@@ -103,7 +104,7 @@ func TestIndexOfChroma0Stays(t *testing.T) {
 // TestIndexThatWasSetAsideComesBack: the agent of 8ec12a0e took the index of Chroma 0.6 for damaged, and clients went on writing.
 func TestIndexThatWasSetAsideComesBack(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for name, tc := range map[string]struct {
 		archive string
 		keepLog bool
@@ -216,7 +217,7 @@ func TestZeroLengthIsDamageOnlyIfWrong(t *testing.T) {
 // TestStrayLengthsKeepDirections: the server alone still finds the records of a cosine index whose length.bin has other bytes.
 func TestStrayLengthsKeepDirections(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for name, stray := range map[string]float32{"Negative": -3, "Zero": 0} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -238,7 +239,7 @@ func TestStrayLengthsKeepDirections(t *testing.T) {
 // TestFirstAgentAcceptsEmptyRestoredCollection: it would miss the index if the restore had kept its position.
 func TestFirstAgentAcceptsEmptyRestoredCollection(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	l, s := begin(t, "1.5.9", agentNow)
 	send, records := l.create(docs, "l2", 2), l.upsertFirst(2)
 	send(records)

@@ -17,6 +17,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -40,7 +41,7 @@ func TestEditedLogIsCompleted(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			if name != "LastVectors" {
-				skip.Slow(t)
+				skip.Below(t, level.All)
 			}
 			l := newLeak(t, "1.5.9", true)
 			l.prepare(l.folder)
@@ -113,7 +114,7 @@ func TestEditBeforeFirstStart(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			if name != "Broken" {
-				skip.Slow(t)
+				skip.Below(t, level.All)
 			}
 			l := newLeak(t, "1.5.9", tc.keepLog)
 			s := l.serve(l.folder)
@@ -191,7 +192,7 @@ func TestLostEndOfUnwatchedLog(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			if name != "All" {
-				skip.Slow(t)
+				skip.Below(t, level.All)
 			}
 			l := newLeak(t, "1.5.9", tc.keepLog)
 			s := l.serve(l.folder)
@@ -220,7 +221,7 @@ func TestLostEndOfUnwatchedLog(t *testing.T) {
 
 // TestLostEndOfPythonLog: Chroma 0.x has written its positions as bytes, and the server has yet to migrate them.
 func TestLostEndOfPythonLog(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	t.Parallel()
 	for _, archive := range []string{"0.4.8-mixed", "0.5.3-mixed", "0.6.3-mixed"} {
 		h := adopt(t, "testdata/"+archive+".tar.gz")
@@ -246,7 +247,7 @@ func TestLostEndOfPythonLog(t *testing.T) {
 
 // TestLostUnindexedWriteWarns: only the log had the last update of a record, so each vector that is left is an earlier one.
 func TestLostUnindexedWriteWarns(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	t.Parallel()
 	for name, tc := range map[string]struct {
 		deleted             string
@@ -283,7 +284,7 @@ func TestLostUnindexedWriteWarns(t *testing.T) {
 
 // TestLostUnkeptLogIsDamage: a small collection has no index on disk, so the quick check has no file to miss.
 func TestLostUnkeptLogIsDamage(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	t.Parallel()
 	for name, tc := range map[string]struct{ keptBefore bool }{"NeverKept": {false}, "KeptUntilThisStart": {true}} {
 		t.Run(name, func(t *testing.T) {
@@ -316,7 +317,7 @@ func TestLostUnkeptLogIsDamage(t *testing.T) {
 
 // TestVectorsOutliveMissingFile: the log is purged, so only the index has the first vectors.
 func TestVectorsOutliveMissingFile(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	t.Parallel()
 	for _, tc := range []struct {
 		file, space string

@@ -7,6 +7,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/erase"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -14,7 +15,7 @@ import (
 // TestErasureFollowsSQL: what a user has deleted or overwritten in the tables is erased like what a client has.
 func TestErasureFollowsSQL(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for name, script := range map[string]string{
 		// A write that races with the deletion of its collection leaves the same rows.
 		"Collection": `DELETE FROM collections WHERE name = 'docs'`,

@@ -26,6 +26,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/compatibility"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/internal/versions"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -192,7 +193,7 @@ func TestErasureLeavesNoDeletedData(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			if name != "CompactedThenUndone" {
-				skip.Slow(t)
+				skip.Below(t, level.All)
 			}
 			l := newLeak(t, tc.version, tc.keepLog)
 			tc.write(l)
@@ -223,7 +224,7 @@ func TestErasureLeavesNoDeletedData(t *testing.T) {
 
 func TestErasureRemovesFoldersOnlyOnRequest(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	l := newLeak(t, "1.5.9", true)
 	l.fill()
 	index := filepath.Join(l.folder, l.segments()["default_tenant/default_database/cosine"])
@@ -306,7 +307,7 @@ func eraseUntilKilled(t *testing.T, folder string, step int, later time.Duration
 
 func TestKilledErasureLosesNothing(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	l := newLeak(t, "1.5.9", true)
 	l.fill()
 	l.prepare(l.folder)

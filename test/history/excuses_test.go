@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -107,7 +108,7 @@ func reportExcuses(to io.Writer) {
 // TestEachExcuseIsNeeded fails when the agent or the server no longer has a limit. Then remove the excuse.
 func TestEachExcuseIsNeeded(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	implied := map[excuse][]excuse{
 		excuseBackupWithoutLog: {excuseIncompleteBackup}, // A backup that lacks vectors also lacks neighbours.
 		excuseFirstAgentUpdate: {excuseUnsavedUpdate},

@@ -26,6 +26,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/internal/versions"
 	"github.com/function-chroma/function-chroma/test/support/immutable"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -45,7 +46,7 @@ func eachSeed(t *testing.T, count string, test func(t *testing.T, seed uint64)) 
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
 			t.Parallel()
 			if seed != 1 {
-				skip.Slow(t)
+				skip.Below(t, level.All)
 			}
 			test(t, seed)
 		})

@@ -11,6 +11,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -146,7 +147,7 @@ func rebuilt(table, columns string) string {
 }
 
 func TestChromaAloneLeaksLists(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	t.Parallel()
 	n := newTenants(t, "1.5.9", true)
 	if diff := cmp.Diff(map[string]bool{"collection": true, "database": true}, n.leaks(n.serve(n.folder))); diff != "" {
@@ -200,7 +201,7 @@ func TestNewRecordsInheritNothing(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			if name != "NewVolume" {
-				skip.Slow(t)
+				skip.Below(t, level.All)
 			}
 			n := newTenants(t, "1.5.9", true)
 			if found := n.leaks(start(n)); len(found) > 0 {
@@ -212,7 +213,7 @@ func TestNewRecordsInheritNothing(t *testing.T) {
 
 // TestDowngradeLeaksNoLists: Chroma 1.4 does not know lists, so its records would show them only after the next upgrade.
 func TestDowngradeLeaksNoLists(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	t.Parallel()
 	n := newTenants(t, "1.5.9", true).used()
 	s := n.serve(n.folder)
@@ -230,7 +231,7 @@ func TestDowngradeLeaksNoLists(t *testing.T) {
 }
 
 func TestPrepareRemovesLeftLists(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	t.Parallel()
 	n := newTenants(t, "1.5.9", true)
 	s := n.serve(n.folder)
@@ -253,7 +254,7 @@ func TestPrepareRemovesLeftLists(t *testing.T) {
 
 // TestDocumentsOfChroma04AreNotInherited: Chroma 0.4 leaves deleted documents in the full-text index.
 func TestDocumentsOfChroma04AreNotInherited(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	t.Parallel()
 	for _, withAgent := range []bool{false, true} {
 		n := newTenants(t, "1.5.9", true)

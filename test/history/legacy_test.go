@@ -3,6 +3,7 @@ package history
 import (
 	"testing"
 
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -10,7 +11,7 @@ import (
 // TestVecturaDBServesIndexesOfChroma0: no request has reached these indexes under Chroma 1.x, so only their pickles have a position.
 func TestVecturaDBServesIndexesOfChroma0(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	h := adopt(t, "testdata/0.4.8-mixed.tar.gz")
 	h.prepare(h.folder)
 	h.serveWithAgent(h.folder).stop()

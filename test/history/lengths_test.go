@@ -10,6 +10,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -35,7 +36,7 @@ func withoutLengths(t *testing.T, lengths []byte) (h *history, index string) {
 // TestLostLengths: a cosine search needs no lengths. The vectors still count as lost, until clients write them again.
 func TestLostLengths(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for name, tc := range map[string]struct {
 		version string
 		lengths []byte
@@ -90,7 +91,7 @@ func TestLostLengths(t *testing.T) {
 
 func TestLostLengthsStopNoLaterRepair(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	h, index := withoutLengths(t, make([]byte, 400))
 	must(t, os.Truncate(filepath.Join(index, "link_lists.bin"), 8))
 	h.prepare(h.folder)
@@ -115,7 +116,7 @@ func TestLostLengthsStopNoLaterRepair(t *testing.T) {
 // TestLengthsLostBeforeAgent: the server has written new lengths behind the lost ones, so the zeros end within a page.
 func TestLengthsLostBeforeAgent(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	h, _ := withoutLengths(t, make([]byte, 400))
 	s := h.serve(h.folder)
 	h.send(s, "add", 40, 40)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -115,18 +116,20 @@ func (l *lineup) returned() bool { return l.reached && l.last != l.main }
 // eachSeedWithVecturaDB runs VECTURADB_HISTORIES seeds.
 func eachSeedWithVecturaDB(t *testing.T, test func(t *testing.T, seed uint64)) {
 	t.Helper()
-	if skip.Slow(t); os.Getenv(server.VariableRequested) != "" {
+	if os.Getenv(server.VariableRequested) != "" {
 		return // The other histories use that server.
 	}
 	eachSeed(t, cmp.Or(os.Getenv("VECTURADB_HISTORIES"), "2"), test)
 }
 
 func TestHistoriesWithVecturaDB(t *testing.T) {
+	skip.Below(t, level.All)
 	t.Parallel()
 	eachSeedWithVecturaDB(t, func(t *testing.T, seed uint64) { play(t, seed, server.VecturaDB).judge() })
 }
 
 func TestTimelinesWithVecturaDB(t *testing.T) {
+	skip.Below(t, level.All)
 	t.Parallel()
 	eachSeedWithVecturaDB(t, func(t *testing.T, seed uint64) { live(t, seed, server.VecturaDB) })
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/support/immutable"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -104,7 +105,7 @@ func (h *history) maintain(random *rand.Rand) (edited bool) {
 			deleteEntries(h.t, random, h.folder)
 		case "chops":
 			command := pick(random, "wal clean", "wal clean", "wal clean", "wal config --purge=auto", "wal config --purge=off", "db clean", "fts rebuild")
-			if !testing.Short() && !h.foreign && (command != "fts rebuild" || h.version == server.OpsVersion) { // Its installation is slow, and it knows only Chroma.
+			if level.Includes(level.All) && !h.foreign && (command != "fts rebuild" || h.version == server.OpsVersion) { // Its installation is slow, and it knows only Chroma.
 				h.t.Log("chops", command)
 				chops(h.t, h.folder, command)
 				edited = edited || strings.HasSuffix(command, "auto")

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/program"
 	"github.com/function-chroma/function-chroma/test/support/server"
 )
@@ -117,16 +118,16 @@ func (p *pods) await(what string, done func() bool) {
 	}
 }
 
-// repository is only a folder in the quick tests, because the build of the S3 server takes minutes.
+// repository is only a folder below the level all, because the build of the S3 server takes minutes.
 func (p *pods) repository() string {
-	if testing.Short() {
+	if !level.Includes(level.All) {
 		return p.path("buckets")
 	}
 	return "s3:http://" + p.address.store + "/backups/demo"
 }
 
 func (p *pods) startStore() {
-	if testing.Short() {
+	if !level.Includes(level.All) {
 		return
 	}
 	p.start(&p.store, p.address.store, program.S3Server(p.t), "--port", p.address.store, "--quiet",

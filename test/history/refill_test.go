@@ -15,6 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -33,7 +34,7 @@ func TestUpdateAmongFewRecordsSurvivesQuickCheck(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			if name != "AmongDeleted" {
-				skip.Variant(t)
+				skip.Below(t, level.Merge)
 			}
 			l := newLeak(t, "1.5.9", tc.keepLog)
 			l.prepare(l.folder)
@@ -82,7 +83,7 @@ func TestUpdateAmongFewRecordsSurvivesQuickCheck(t *testing.T) {
 // Few links make that likely: about a third of these collections get old vectors.
 func TestRefilledCollectionsSurviveQuickCheck(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	l := newLeak(t, "1.5.9", true)
 	l.prepare(l.folder)
 	l.serveWithAgent(l.folder).stop()

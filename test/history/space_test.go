@@ -13,6 +13,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/erase"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -66,7 +67,7 @@ func (f *forgotten) rebuildIndexes() { f.inIndex = f.inLog }
 // vectors of its index. The agent keeps that index, and the log keeps the written vectors.
 func TestForgottenSpace(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	const cosine = place("default_tenant/default_database/col_cosine")
 	h := adopt(t, "testdata/0.5.3-mixed.tar.gz")
 	written, returned := h.model[cosine], map[string][]float32{}

@@ -24,6 +24,7 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/test/support/immutable"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -32,7 +33,7 @@ import (
 // TestTimelines compacts, erases and restores volumes, and compares each result with what the clients wrote.
 func TestTimelines(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	main, _, _ := server.Requested()
 	eachSeed(t, histories(len(beginnings)), func(t *testing.T, seed uint64) { live(t, seed, main) })
 }

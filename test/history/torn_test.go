@@ -15,6 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/prepare"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -22,7 +23,7 @@ import (
 // A kill leaves a file of an index short. The kubelet then restarts the server, but not the agent's check.
 func TestTornIndexIsFoundAfterRestart(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for name, tc := range map[string]struct {
 		version, emptied string
 		records          int
@@ -88,7 +89,7 @@ func TestTornIndexIsFoundAfterRestart(t *testing.T) {
 // An index that the restarted server has written again looks whole, even if it was torn.
 func TestKillDuringWritesWarnsWithoutLog(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for name, tc := range map[string]struct{ keptBefore, keptAfter, writes, want bool }{
 		"Kept":      {true, true, true, false},
 		"NotKept":   {false, false, true, true},

@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -17,7 +18,7 @@ import (
 // the second stores both the record and its new key in the schema.
 func TestWriteUnderWayIsRestoredWhole(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	type state struct{ HasRecord, HasKey bool }
 	for _, version := range []string{"1.5.9", server.VecturaDB} {
 		t.Run(version, func(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -61,7 +62,7 @@ func run(t *testing.T, folder string, variables []string, words ...string) strin
 // TestPluginInstallsFromClone with the command in docs/start/install.md. The clone has the uncommitted changes too. With -trimpath in GOFLAGS,
 // as in CI, all packages come from the build cache.
 func TestPluginInstallsFromClone(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	clone, programs, home := filepath.Join(t.TempDir(), "another folder"), t.TempDir(), t.TempDir()
 	for _, file := range tracked(t) {
 		write(t, filepath.Join(clone, file), read(t, root(t), file))

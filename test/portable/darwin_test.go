@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/tools/go/packages"
 
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -27,7 +28,7 @@ func root(t *testing.T) string {
 // TestCodeCompilesOnMacOS checks the types of all packages and tests. Compiling the dependencies for another system takes minutes, so
 // it reads only their declarations. Only the processor differs on an Intel Mac, and Linux checks the code for amd64.
 func TestCodeCompilesOnMacOS(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	own := root(t) + string(filepath.Separator)
 	loaded, err := packages.Load(&packages.Config{
 		Context: t.Context(), Dir: own, Tests: true, Env: append(os.Environ(), "GOOS=darwin", "GOARCH=arm64", "CGO_ENABLED=0"),

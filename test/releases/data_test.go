@@ -16,6 +16,7 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	backups "github.com/function-chroma/function-chroma/function/feature/backup"
 	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/program"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
@@ -129,7 +130,7 @@ func TestVolumeOpensWhole(t *testing.T) {
 
 func TestBackupsRestoreWhole(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	eachWithData(t, func(t *testing.T, _ string, stored data, then answers) {
 		now := agentOf(t, current(t), program.Restic(t))
 		for i, backup := range then.Backups {
@@ -202,7 +203,7 @@ func backUp(t *testing.T, pod, job agent, stored data, then answers) {
 
 func TestBackupsContinueInOldRepository(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	eachWithData(t, func(t *testing.T, _ string, stored data, then answers) {
 		now := agentOf(t, current(t), program.Restic(t))
 		backUp(t, now, now, stored, then)
@@ -212,7 +213,7 @@ func TestBackupsContinueInOldRepository(t *testing.T) {
 // After an upgrade, a Pod keeps its agent, and gets Jobs from the current function. When the Pod is replaced, a Job can still be running.
 func TestOldAndCurrentAgentWorkTogether(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	eachWithData(t, func(t *testing.T, release string, _ data, _ answers) {
 		now, restic := current(t), program.Restic(t)
 		source, err := filepath.EvalSymlinks(t.TempDir())

@@ -16,6 +16,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/valdclient"
 	"github.com/function-chroma/function-chroma/test/e2e/vald/standin"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/program"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
@@ -32,6 +33,7 @@ func TestReleasesHaveExports(t *testing.T) {
 }
 
 func TestChromaExportRestoresWhole(t *testing.T) {
+	skip.Below(t, level.Merge)
 	eachWithExports(t, func(t *testing.T, stored data, then exported) {
 		running := server.Start(t, server.Require(t, chromaVersion), repeatable(t.TempDir()))
 		importFrom(t, stored, "--of=apps/demo", "--server="+running.URL)
@@ -54,6 +56,7 @@ func TestChromaExportRestoresWhole(t *testing.T) {
 }
 
 func TestValdExportRestoresWhole(t *testing.T) {
+	skip.Below(t, level.Merge)
 	eachWithExports(t, func(t *testing.T, stored data, then exported) {
 		config := standin.Config{Dimension: dimension, DistanceType: "l2", ObjectType: "float", IndexPath: t.TempDir()}
 		startAgent := func() string {
@@ -81,7 +84,6 @@ func TestValdExportRestoresWhole(t *testing.T) {
 // eachWithExports runs a test for each release that backs up through the API, on a copy of its repository.
 func eachWithExports(t *testing.T, test func(t *testing.T, stored data, then exported)) {
 	t.Helper()
-	skip.Slow(t)
 	for _, release := range recorded(t, fileExports) {
 		t.Run(release, func(t *testing.T) {
 			stored, then, archive := data(t.TempDir()), exported{}, filepath.Join("testdata", release, fileExports)

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/program"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -42,7 +43,7 @@ var buildCurrent = sync.OnceValues(func() (tree, error) {
 // current tree with its agent.
 func current(t *testing.T) tree {
 	t.Helper()
-	skip.NeedsProgram(t)
+	skip.Below(t, level.Quick)
 	now, err := buildCurrent()
 	must(t, err)
 	return now

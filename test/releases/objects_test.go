@@ -17,6 +17,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 	"github.com/function-chroma/function-chroma/test/releases"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -135,7 +136,7 @@ func TestRetainTakesEffectAfterUpgrade(t *testing.T) {
 }
 
 func TestLostPVCStaysLostAfterUpgrade(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	cases := map[string]struct {
 		withoutStatus bool
 		deletedRoles  []string
@@ -194,7 +195,7 @@ func TestLostPVCStaysLostAfterUpgrade(t *testing.T) {
 }
 
 func TestLostPodReturnsAfterUpgrade(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	forEachStored(t, func(t *testing.T, objects stored) {
 		r := objects.without(func(o *unstructured.Unstructured) bool { return o.GetKind() == "Pod" && o.GetName() == "single-1" }).restore(t, "single")
 		r.settle()
@@ -226,7 +227,7 @@ func TestDeliveredValdLosesFieldAfterUpgrade(t *testing.T) {
 
 // Today's function is the older one here: a later release has added a resource, and the user goes back.
 func TestRollbackKeepsResourcesOfLaterRelease(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	cases := map[string]map[string]any{
 		"single": {chroma.LabelChroma: "single"},
 		"demo":   {chroma.LabelChroma: "demo"},

@@ -15,6 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/transfer/archive"
 	"github.com/function-chroma/function-chroma/internal/transfer/chromaapi"
 	"github.com/function-chroma/function-chroma/test/support/golden"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/program"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
@@ -23,7 +24,7 @@ import (
 
 // Each version of the backups through the API has a recorded repository. UPDATE=1 records a missing one, and replaces none.
 func TestRecordsRestoreWhole(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	for version := 1; version <= archive.Version; version++ {
 		file := filepath.Join("testdata", "records-"+strconv.Itoa(version)+".tar.gz")
 		if _, err := os.Stat(file); errors.Is(err, fs.ErrNotExist) && version == archive.Version && golden.Updating() {

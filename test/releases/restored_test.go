@@ -25,6 +25,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 	"github.com/function-chroma/function-chroma/test/releases"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -42,7 +43,7 @@ func forEachStored(t *testing.T, test func(*testing.T, stored)) {
 		folder := filepath.Dir(commit)
 		t.Run(filepath.Base(folder), func(t *testing.T) {
 			if release := filepath.Base(folder); release != releases.A && release != releases.F {
-				skip.Slow(t)
+				skip.Below(t, level.Merge)
 			}
 			objects, err := releases.ReadObjects(folder)
 			if err != nil {

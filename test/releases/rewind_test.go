@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/program"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
@@ -33,7 +34,7 @@ func (c contents) unordered() map[string]any {
 // The history in the recorded backups was written by the agent of the release alone.
 func TestRecordedHistoryRestores(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	for _, release := range slices.DeleteFunc(recorded(t, fileData), func(release string) bool { return release == B }) {
 		t.Run(release, func(t *testing.T) {
 			t.Parallel()

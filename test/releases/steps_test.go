@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/program"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
@@ -18,7 +19,7 @@ import (
 )
 
 func TestStepsRestoreWhole(t *testing.T) { //nolint:tparallel // Its servers need the machine.
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	for _, release := range recorded(t, fileSurface) {
 		if !HasSteps(release) {
 			continue
@@ -75,7 +76,7 @@ func (c collection) withLast(last []string) collection {
 
 // After an upgrade, the current agent adds its steps to those of the release, without a new full backup.
 func TestStepsContinueAfterUpgrade(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	for _, release := range recorded(t, fileSteps(chromaVersion)) {
 		t.Run(release, func(t *testing.T) {
 			ctx, now := t.Context(), agentOf(t, current(t), program.Restic(t))
@@ -107,7 +108,7 @@ func stepsOf(t *testing.T, release, version string) (data, answers) {
 
 func TestPlainResticRestoresFullBackup(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	stored, then := stepsOf(t, E, chromaVersion)
 	volume := t.TempDir()
 	plainRestic(t, stored, "restore", "latest", "--host=apps/demo", "--target="+volume)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -85,7 +86,7 @@ func surfaceOf(text string) surface {
 
 func TestSurface(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	must(t, current(t).build(t.Context(), programFunction, programPlugin))
 	withData := recorded(t, fileData)
 	stored, _ := dataOf(t, withData[len(withData)-1])

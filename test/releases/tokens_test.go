@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -47,7 +48,7 @@ func mountSecret(t *testing.T, objects []*unstructured.Unstructured, name string
 // The plugin of the release has created the tokens in a real cluster. They must open what they did then, and no more.
 func TestLimitedTokensKeepTheirLimits(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	type access struct{ Read, Write, OtherDatabase, OtherTenant int }
 	cases := map[string]access{
 		"tenant":   {http.StatusOK, http.StatusOK, http.StatusOK, http.StatusForbidden},

@@ -20,6 +20,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -42,7 +43,7 @@ func protected(pod *corev1.Pod) bool {
 }
 
 func TestAccessReplacesPodOnce(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := newWorld(t, nil)
 	policy := func() *networkingv1.NetworkPolicy {
 		return decode[networkingv1.NetworkPolicy](t, w.Get(networkingv1.SchemeGroupVersion.WithKind("NetworkPolicy"), namespace, "demo-access"))
@@ -83,7 +84,7 @@ func TestAccessReplacesPodOnce(t *testing.T) {
 
 // TestPodWithoutLimitedTokensStays: an earlier release created it. Only the next Pod gets the volume, and a gateway restarts no server.
 func TestPodWithoutLimitedTokensStays(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := newWorld(t, nil)
 	w.addSecret(tokensSecret)
 	w.alter = func(rsp *fnv1.RunFunctionResponse) {
@@ -118,7 +119,7 @@ func TestPodWithoutLimitedTokensStays(t *testing.T) {
 
 // TestEndpointFollowsServingPod while a refused downgrade holds the new Pod back.
 func TestEndpointFollowsServingPod(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	const plain, secure = "http://demo-rw.default.svc:8000", "https://demo-rw.default.svc:8000"
 	withTLS := func(c *chroma.Chroma) {
 		withAccess(c)
@@ -152,7 +153,7 @@ func TestEndpointFollowsServingPod(t *testing.T) {
 
 // TestNoServerIsOpen although the agent cannot run, or the API server refuses the new Pod.
 func TestNoServerIsOpen(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	cases := map[string]struct {
 		reason string
 		fault  func(*world)
@@ -201,7 +202,7 @@ func TestNoServerIsOpen(t *testing.T) {
 
 // TestAccessWithoutAgentKeepsServer as it was.
 func TestAccessWithoutAgentKeepsServer(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := newWorld(t, nil)
 	w.addSecret("demo-tokens")
 	w.apply(chromaOf("demo", image159, nil))
@@ -223,7 +224,7 @@ func TestAccessWithoutAgentKeepsServer(t *testing.T) {
 
 // TestAccessWithBrokenAgentKeepsServer that already runs without the agent, because its image cannot be pulled.
 func TestAccessWithBrokenAgentKeepsServer(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	w := ready(t, image159)
 	w.addSecret("demo-tokens")
 	w.SetImageFault(agentImage, simulator.ImageFault{Pull: true})
@@ -246,7 +247,7 @@ func TestAccessWithBrokenAgentKeepsServer(t *testing.T) {
 }
 
 func TestAccessWithoutSecretKeepsServer(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	w := ready(t, image159)
 	before := w.pod("demo").GetUID()
 	for _, secret := range []string{"demo-tokens", "demo-tls"} {

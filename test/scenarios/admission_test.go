@@ -14,12 +14,13 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 	"github.com/function-chroma/function-chroma/test/support/faults"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestPredictedRefusalKeepsRunningPod until the namespace allows the new Pod.
 func TestPredictedRefusalKeepsRunningPod(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for name, tc := range map[string]struct {
 		rule   func(most string) *unstructured.Unstructured
 		memory string
@@ -58,7 +59,7 @@ func TestPredictedRefusalKeepsRunningPod(t *testing.T) {
 
 // TestQuotaAllowsCorrectedTag: no server runs with the mistyped tag, and a Pod keeps its share of the quota when its image changes.
 func TestQuotaAllowsCorrectedTag(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	const mistyped = chromas + ":1.5.90"
 	w := newWorld(t, nil)
 	w.SetImageFault(mistyped, simulator.ImageFault{Pull: true})
@@ -90,7 +91,7 @@ func TestStoppedPodFreesItsQuota(t *testing.T) {
 
 // TestNewPodWaitsForQuota that still counts the old Pod. A single refusal would keep a mistyped tag in the version record.
 func TestNewPodWaitsForQuota(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	for _, agent := range []string{"Enabled", "Disabled"} {
 		t.Run("Agent"+agent, func(t *testing.T) {
 			w := newWorld(t, nil)
@@ -111,7 +112,7 @@ func TestNewPodWaitsForQuota(t *testing.T) {
 // TestRefusedPodFallsBack: a policy cannot be predicted, so the old Pod is gone when the API server refuses the
 // new one.
 func TestRefusedPodFallsBack(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := newWorld(t, nil)
 	most := resource.MustParse("1Gi")
 	w.Admit(func(request *store.Request) error { return memoryPolicy(request, most) })
@@ -141,7 +142,7 @@ func TestRefusedPodFallsBack(t *testing.T) {
 
 // TestRefusedSpecCanBeSetBack without another restart.
 func TestRefusedSpecCanBeSetBack(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := newWorld(t, nil)
 	w.Admit(func(request *store.Request) error { return memoryPolicy(request, resource.MustParse("1Gi")) })
 	w.apply(chromaOf("demo", image159, withMemory("1Gi")))
@@ -173,7 +174,7 @@ func TestRefusedUpgradeStartsLastReadyImage(t *testing.T) {
 
 // TestRefusedSpecStartsOnRestoredData, which is too new for the last spec that was ready.
 func TestRefusedSpecStartsOnRestoredData(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w, refuses := ready(t, image141), true
 	w.Admit(func(request *store.Request) error {
 		if refuses && request.Key.GVK == kindPod && request.Before == nil {
@@ -197,7 +198,7 @@ func TestRefusedSpecStartsOnRestoredData(t *testing.T) {
 
 // TestNoAllowedDowngradeToLastReadyImage: 1.5.9 has changed the data, and the user wants it to continue with more memory.
 func TestNoAllowedDowngradeToLastReadyImage(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := newWorld(t, nil)
 	w.Admit(func(request *store.Request) error { return memoryPolicy(request, resource.MustParse("1Gi")) })
 	w.SetImageFault(image159, simulator.ImageFault{NeverReady: true})
@@ -218,7 +219,7 @@ func TestNoAllowedDowngradeToLastReadyImage(t *testing.T) {
 // TestUnseenPodOfRefusedUpgradeCounts: a Pod with 1.5.9 changed the data and was deleted while the function was down. After the
 // refusal of the next one, 1.4.1 must not start on this data.
 func TestUnseenPodOfRefusedUpgradeCounts(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for times := range 6 {
 		t.Run(fmt.Sprint(times), func(t *testing.T) { unseenPodCounts(t, times) })
 	}
@@ -248,7 +249,7 @@ func unseenPodCounts(t *testing.T, times int) {
 
 // TestRefusedSpecKeepsRollback: the user added a priority class that does not exist before the older server was ready.
 func TestRefusedSpecKeepsRollback(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image159)
 	w.annotate("demo", chroma.AnnotationAllowDowngrade, chroma.AnnotationTrue)
 	w.apply(chromaOf("demo", image158, nil))

@@ -9,6 +9,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/shared/previous"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -65,7 +66,7 @@ func TestForeignPVCNeedsDeclaredVersion(t *testing.T) {
 
 // Delete adds an owner reference that is not a controller, Retain removes it, and both follow the spec.
 func TestDeletionPolicyIsOwnerReference(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := newWorld(t, nil)
 	for _, policy := range []chroma.PVCDeletionPolicy{chroma.PVCDelete, chroma.PVCRetain, chroma.PVCDelete, chroma.PVCRetain} {
 		w.apply(chromaOf("demo", image159, withPolicy(policy)))

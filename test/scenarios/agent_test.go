@@ -12,6 +12,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -29,7 +30,7 @@ func (w *world) restart() time.Duration {
 func (w *world) hasAgent() bool { return len(w.pod("demo").Spec.InitContainers) > 0 }
 
 func TestServerStartsWithoutBrokenAgent(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for name, fault := range map[string]simulator.ImageFault{
 		"NoImage": {Pull: true}, "PrepareCrashes": {Exits: true, ExitCode: 2},
 	} {
@@ -59,7 +60,7 @@ func TestServerStartsWithoutBrokenAgent(t *testing.T) {
 
 // TestServerStartsWithoutMirroredAgent: a webhook puts its own init container first, and names a mirror without the image.
 func TestServerStartsWithoutMirroredAgent(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := newWorld(t, nil)
 	const mirror = "mirror.example.org/function-chroma:v1.0.0"
 	w.Admit(func(request *store.Request) error {
@@ -98,7 +99,7 @@ func TestCrashingAgentKeepsServerReady(t *testing.T) {
 
 // TestCrashedServerRestartsBesideCrashingAgent in the same Pod, although the spec is refused.
 func TestCrashedServerRestartsBesideCrashingAgent(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	r := newRun(t, 1, realFunction)
 	r.spec.Spec.Image = image159
 	r.did(r.createXR(nil))
@@ -119,7 +120,7 @@ func TestCrashedServerRestartsBesideCrashingAgent(t *testing.T) {
 
 // TestProductChangesAfterCrashingAgent: only the Pod was unready, but the server was ready on its data.
 func TestProductChangesAfterCrashingAgent(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	r := newRun(t, 1, realFunction)
 	r.SetImageFault(agentImage, simulator.ImageFault{Exits: true, ExitCode: 2, OnlySideContainers: true})
 	r.spec.Spec.Image = image159
@@ -133,7 +134,7 @@ func TestProductChangesAfterCrashingAgent(t *testing.T) {
 }
 
 func TestRunningPodGetsAgentWithNextStart(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := newWorld(t, nil)
 	w.setAgent("Disabled")
 	w.apply(chromaOf("demo", image159, nil))
@@ -154,7 +155,7 @@ func TestRunningPodGetsAgentWithNextStart(t *testing.T) {
 
 // TestRefusedAgentStartsServerAlone: the rules of the namespace allow the server, but not the agent beside it.
 func TestRefusedAgentStartsServerAlone(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	least := memoryRange("")
 	_ = unstructured.SetNestedSlice(least.Object, []any{map[string]any{"type": "Container", "min": map[string]any{"memory": "128Mi"}}}, "spec", "limits")
 	for name, tc := range map[string]struct {
@@ -179,7 +180,7 @@ func TestRefusedAgentStartsServerAlone(t *testing.T) {
 }
 
 func TestDataIntact(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for name, tc := range map[string]struct {
 		volume  simulator.Volume
 		emptied bool
@@ -213,7 +214,7 @@ func TestDataIntact(t *testing.T) {
 }
 
 func TestDataIntactOfNewVolume(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	for name, tc := range map[string]struct {
 		image   string
 		keepLog bool
@@ -238,7 +239,7 @@ func TestDataIntactOfNewVolume(t *testing.T) {
 
 // TestDataOfNewVersionNeedsUpdate: the agent cannot check a data format that it does not know. A restart does not change that.
 func TestDataOfNewVersionNeedsUpdate(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image159)
 	w.Volume(w.pvc("demo").GetUID()).Unreadable = true
 	w.apply(chromaOf("demo", chromas+":1.99.0", nil))
@@ -249,7 +250,7 @@ func TestDataOfNewVersionNeedsUpdate(t *testing.T) {
 
 // TestRewrittenImageNeedsNoUpdate: a webhook replaced the tag by a digest, but the agent knows the version.
 func TestRewrittenImageNeedsNoUpdate(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image159)
 	w.Volume(w.pvc("demo").GetUID()).Unreadable = true
 	w.SetImageWebhook(func(string) string { return chromas + "@sha256:" + strings.Repeat("a", 64) }, false)
@@ -279,7 +280,7 @@ func (w *world) cloneVolume() {
 
 // TestClonedPVCStartsServer with the version record on the volume: the annotations of the original were lost.
 func TestClonedPVCStartsServer(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	cases := map[string]struct {
 		wanted, running string
 		blocked         finding.Reason
@@ -321,7 +322,7 @@ func TestCloneOfEmptyVolumeStartsServer(t *testing.T) {
 
 // TestDeclaredVersionStays although the volume shows only an older one: a server without the agent may have opened the data.
 func TestDeclaredVersionStays(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := clonedFrom(t, image141)
 	w.apply(chromaOf("demo", image141, nil))
 	incident := func() string { return w.chroma("demo").Status.DataVersionUnknownIncident }
@@ -340,7 +341,7 @@ func TestDeclaredVersionStays(t *testing.T) {
 
 // TestDeclaredProductIsAskedAgain if the volume shows only Chroma: VecturaDB ran without the agent, and the version record was lost.
 func TestDeclaredProductIsAskedAgain(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image158)
 	w.setAgent("Disabled")
 	for _, image := range []string{image159, preview3} {

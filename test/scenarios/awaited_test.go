@@ -8,13 +8,14 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestPodOfPredecessorIsReported: it goes last. Each other object that goes meanwhile would change the
 // condition, and back.
 func TestPodOfPredecessorIsReported(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image159)
 	w.must(w.Delete(kindChroma, namespace, "demo", metav1.DeletePropagationBackground))
 	w.reach(func() bool { return w.Get(kindChroma, namespace, "demo") == nil })

@@ -9,6 +9,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -24,7 +25,7 @@ func fromBackup(object *unstructured.Unstructured) *unstructured.Unstructured {
 
 // TestRestoredPVCStartsServer with the version record of the backup, and without a question.
 func TestRestoredPVCStartsServer(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	cases := map[string]struct {
 		reason  string
 		restore func(*world, *unstructured.Unstructured)

@@ -10,6 +10,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -39,7 +40,7 @@ func TestConditionsOfClaim(t *testing.T) {
 }
 
 func TestDeletedClaimKeepsPVC(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	for _, propagation := range []metav1.DeletionPropagation{metav1.DeletePropagationBackground, metav1.DeletePropagationForeground} {
 		for _, policy := range []chroma.PVCDeletionPolicy{chroma.PVCRetain, chroma.PVCDelete} {
 			t.Run(string(propagation)+string(policy), func(t *testing.T) {
@@ -68,7 +69,7 @@ func TestDeletedClaimKeepsPVC(t *testing.T) {
 }
 
 func TestNamesUpToSixtyCharactersWork(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	for name, fresh := range map[string]func(*testing.T) *world{
 		"Namespaced":  func(t *testing.T) *world { t.Helper(); return newWorld(t, nil) },
 		"ClaimBacked": newClaimBacked,

@@ -13,6 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -36,7 +37,7 @@ func (w *world) wantChromaAgain() {
 }
 
 func TestChromaStartsAgainAfterRefusedSettings(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	w := ready(t, image159)
 	volume := w.exceedLimits()
 	began := w.Now()
@@ -86,7 +87,7 @@ func TestRevertEndsRefusalOfSettings(t *testing.T) {
 // TestChromaStartsAgainAfterRefusedPodVanished before the function saw its report, or after that. The record can keep
 // VecturaDB then, as after any Pod whose end nobody saw.
 func TestChromaStartsAgainAfterRefusedPodVanished(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	cases := map[string]func(*world) bool{
 		"Unseen": func(w *world) bool { return slices.Contains(w.exceedLimits().Answers, chroma.VolumeRefused) },
 		"Seen":   func(w *world) bool { return len(w.chroma("demo").Status.Retries) > 0 },
@@ -108,7 +109,7 @@ func TestChromaStartsAgainAfterRefusedPodVanished(t *testing.T) {
 }
 
 func TestCloneWithRefusedSettingsNeedsChroma(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	w := ready(t, image159)
 	w.exceedLimits()
 	w.cloneVolume()
@@ -126,7 +127,7 @@ func TestCloneWithRefusedSettingsNeedsChroma(t *testing.T) {
 }
 
 func TestVecturaDBStartsAgainToFinishWrites(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	const preview9 = "ghcr.io/vecturadb/vecturadb:1.0.0-preview.9"
 	for name, tc := range map[string]struct {
 		first    string
@@ -139,7 +140,7 @@ func TestVecturaDBStartsAgainToFinishWrites(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			if tc.vanishes {
-				skip.Slow(t)
+				skip.Below(t, level.All)
 			}
 			w := ready(t, tc.first)
 			w.apply(chromaOf("demo", preview9, nil))

@@ -16,6 +16,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -67,7 +68,7 @@ func (w *world) forgetStatus() {
 
 // A request restarts the server at most once, and is not repeated after a restart or a lost status.
 func TestCompactIsNeverRepeated(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image159)
 	w.compact("a")
 	w.wantCompacts(2, "a")
@@ -90,7 +91,7 @@ func TestCompactIsNeverRepeated(t *testing.T) {
 }
 
 func TestCompactResults(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for name, tc := range map[string]struct {
 		volume        func(*simulator.Volume)
 		removeFolders string
@@ -133,7 +134,7 @@ func agentWith(code int32, status *chroma.VolumeStatus) func(types.UID, []string
 
 // If the agent is too old, fails or is missing, the request ends, and the condition says why.
 func TestCompactEndsWithoutAnswer(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	crashes := func(w *world) { w.Agent = agentWith(2, nil) }
 	for name, tc := range map[string]struct {
 		before func(*world)
@@ -217,7 +218,7 @@ func TestEndedCompactStaysEnded(t *testing.T) {
 }
 
 func TestLongCompactIsNoFailure(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image159)
 	w.demoVolume().CompactTime = 4 * time.Minute
 	w.annotate("demo", chroma.AnnotationCompact, "a")
@@ -234,7 +235,7 @@ func TestLongCompactIsNoFailure(t *testing.T) {
 }
 
 func TestInterruptedCompactContinues(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image159)
 	w.demoVolume().CompactTime = 2 * time.Minute
 	w.annotate("demo", chroma.AnnotationCompact, "a")
@@ -245,7 +246,7 @@ func TestInterruptedCompactContinues(t *testing.T) {
 }
 
 func TestCompactWaitsForWaking(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image159)
 	w.apply(chromaOf("demo", image159, func(c *chroma.Chroma) { c.Spec.Hibernate = true }))
 	w.compact("a")
@@ -257,7 +258,7 @@ func TestCompactWaitsForWaking(t *testing.T) {
 }
 
 func TestCompactDespiteRefusedImage(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image159)
 	w.apply(chromaOf("demo", image141, nil))
 	w.compact("a")
@@ -269,7 +270,7 @@ func TestCompactDespiteRefusedImage(t *testing.T) {
 }
 
 func TestCompactWaitsIfServerCouldNotStart(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image159)
 	w.apply(chromaOf("demo", image141, func(c *chroma.Chroma) { c.Spec.PriorityClassName = someClass }))
 	w.compact("a")
@@ -281,7 +282,7 @@ func TestCompactWaitsIfServerCouldNotStart(t *testing.T) {
 }
 
 func TestCompactNeedsNoExtraRestart(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := newWorld(t, nil)
 	w.apply(chromaOf("demo", image158, nil))
 	w.compact("new")
@@ -292,7 +293,7 @@ func TestCompactNeedsNoExtraRestart(t *testing.T) {
 }
 
 func TestInvalidCompactChangesNothing(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image159)
 	for _, request := range []string{strings.Repeat("a", 64), "$(HOME)", "a b"} {
 		w.compact(request)

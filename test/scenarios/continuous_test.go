@@ -17,6 +17,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -76,7 +77,7 @@ func announced(ready bool, events string) string {
 }
 
 func TestContinuousBackupFollowsServer(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := newContinuous(t)
 	w.wantContinuous("1 True ContinuousCurrent", "--interval=10s", image158)
 	server := w.pod("demo").UID
@@ -105,7 +106,7 @@ func TestContinuousBackupFollowsServer(t *testing.T) {
 }
 
 func TestHibernationAwaitsLastStep(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	w := newContinuous(t)
 	hibernate := func() (server string) {
 		w.settleWith(image158, withContinuous)
@@ -141,7 +142,7 @@ func TestHibernationAwaitsLastStep(t *testing.T) {
 }
 
 func TestContinuousBackupNamesCause(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	const failed = "False ContinuousPodFailed"
 	ended := func(how string) string {
 		return "containerStatuses: [{name: continuous, lastState: {terminated: {finishedAt: NOW, " + how + "}}}]"
@@ -171,7 +172,7 @@ func TestContinuousBackupNamesCause(t *testing.T) {
 
 // While the container announce restarts, the Deployment shows no change of the other container.
 func TestUnreadyContinuousPodIsPolled(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	w := newContinuous(t)
 	w.Advance(10 * time.Minute)
 	w.SetStuck(kindDeployment, namespace, "demo-continuous", true)
@@ -187,7 +188,7 @@ func TestUnreadyContinuousPodIsPolled(t *testing.T) {
 }
 
 func TestEvictedContinuousPodIsNoAttempt(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	w := newContinuous(t)
 	w.setContinuousPod("{phase: Failed, message: The node was low on ephemeral-storage.}")
 	w.says(finding.ContinuousBackupReady, "ephemeral-storage")
@@ -195,7 +196,7 @@ func TestEvictedContinuousPodIsNoAttempt(t *testing.T) {
 }
 
 func TestContinuousBackupReportsFullBackups(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	w := newContinuous(t)
 	w.setContinuousPod(announced(false, `{"backup":{"snapshot":"aaaa","time":"NOW","incomplete":["notes"]}}`))
 	w.want("demo", finding.BackupReady, metav1.ConditionFalse, finding.BackupIncomplete)
@@ -210,7 +211,7 @@ func TestContinuousBackupReportsFullBackups(t *testing.T) {
 }
 
 func TestRestoreWaitsForContinuousPod(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	w := newContinuous(t)
 	w.SetNodeLost("node-2", true)
 	w.setContinuousPod(announced(true, "{}"))
@@ -241,7 +242,7 @@ func TestContinuousBackupNeedsSecretAndAgent(t *testing.T) {
 }
 
 func TestContinuousBackupLeavesRoom(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	w := newWorld(t, nil)
 	w.addSecret("demo-backup")
 	w.apply(memoryQuota("3Gi"))
@@ -271,7 +272,7 @@ func TestContinuousBackupLeavesRoom(t *testing.T) {
 }
 
 func TestContinuousPodFitsNodesAndLimits(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	w, limits := newContinuous(t), memoryRange("")
 	least := map[string]any{"type": "Container", "min": map[string]any{"memory": "64Mi"}}
 	limits.Object["spec"] = map[string]any{"limits": []any{least}}

@@ -6,12 +6,13 @@ import (
 
 	fnv1 "github.com/crossplane/function-sdk-go/proto/v1"
 
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // When hundreds of Chromas are created at once, each waits for minutes. Frequent checks would make all of them wait longer.
 func TestNewChromaWaitsForEvents(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	cases := map[string]func(w *world, waits bool){
 		"Provider":  func(w *world, waits bool) { w.SetProviderDown(waits) },
 		"Scheduler": func(w *world, waits bool) { w.SetUnschedulable(waits) },

@@ -12,11 +12,12 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestEditDuringReconciliationIsKept(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for seed := range uint64(12) { // The order of a reconciliation's writes is random.
 		r := newRun(t, seed, realFunction)
 		r.create(image158)
@@ -33,7 +34,7 @@ func TestEditDuringReconciliationIsKept(t *testing.T) {
 }
 
 func TestRetainRightBeforeDeletion(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	for _, propagation := range []metav1.DeletionPropagation{metav1.DeletePropagationBackground, metav1.DeletePropagationForeground} {
 		t.Run(string(propagation), func(t *testing.T) {
 			w := newWorld(t, nil)
@@ -54,7 +55,7 @@ func TestRetainRightBeforeDeletion(t *testing.T) {
 }
 
 func TestNamespaceDeletion(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	r := newRun(t, 1, realFunction)
 	r.spec.Spec.PVCDeletionPolicy = chroma.PVCDelete
 	r.create(image159)
@@ -83,7 +84,7 @@ func (w *world) restoreStatus(status any) {
 }
 
 func TestPVCRecordOutranksRestoredStatus(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	for name, lost := range map[string]bool{"Older": false, "Lost": true} {
 		t.Run(name, func(t *testing.T) {
 			w := ready(t, image158)
@@ -133,7 +134,7 @@ func TestOlderSchemaKeepsEverything(t *testing.T) {
 
 // TestRestoredClusterFollowsVolume: the volume knows of an upgrade that the snapshot does not.
 func TestRestoredClusterFollowsVolume(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	r := newRun(t, 1, realFunction)
 	r.create(image158)
 	snapshot := r.snapshot()
@@ -155,7 +156,7 @@ func TestRestoredClusterFollowsVolume(t *testing.T) {
 
 // TestDowngradeInRestoredCluster: a user allows a downgrade from the version that only the volume knew.
 func TestDowngradeInRestoredCluster(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	const preview2 = "ghcr.io/vecturadb/vecturadb:1.0.0-preview.2"
 	r := newRun(t, 1, realFunction)
 	r.create(image158)
@@ -176,7 +177,7 @@ func TestDowngradeInRestoredCluster(t *testing.T) {
 }
 
 func TestReasonsOfRefusedWrites(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	cases := map[string]struct {
 		reason string
 		kind   string
@@ -219,7 +220,7 @@ func TestUnboundPVCExplainsFix(t *testing.T) {
 }
 
 func TestOutOfServiceTaintReplacesPod(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := newWorld(t, func(c *simulator.Config) { c.Nodes = []string{"node-1", "node-2"} })
 	w.apply(chromaOf("demo", image158, nil))
 	w.settle()
@@ -260,7 +261,7 @@ func TestLostPVCKnownFromRecordObject(t *testing.T) {
 
 // TestReplacingPVCWithStaleCache follows the advice in docs/guides/disasters.md: wait for PVCLost before you replace a PVC.
 func TestReplacingPVCWithStaleCache(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	for name, tc := range map[string]struct {
 		reason       string
 		wait, starts bool

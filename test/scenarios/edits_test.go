@@ -14,6 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/test/support/faults"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -38,7 +39,7 @@ func (w *world) edit(image string) {
 // If the new image has no exact version, the version of the data is unknown. The status has the code of this incident. The running Pod
 // stays. A declaration of the version with the code ends this incident. Then the function replaces the edited Pod.
 func TestManualEditToUnversionedImage(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image158)
 	before := w.pod("demo").GetUID()
 	w.edit("docker.io/chromadb/chroma:latest")
@@ -67,7 +68,7 @@ func TestManualEditToUnversionedImage(t *testing.T) {
 
 // TestLostPodWithUnversionedImage: a stale cache can make Crossplane forget a Pod that it has created.
 func TestLostPodWithUnversionedImage(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image159)
 	w.SetCrossplaneDown(true)
 	w.edit("docker.io/chromadb/chroma:latest")
@@ -116,7 +117,7 @@ func TestUnknownVersionStartsNothing(t *testing.T) {
 
 // TestDeclarationSurvivesRefusedWrite: the status ends the incident before the PVC knows that the version was declared.
 func TestDeclarationSurvivesRefusedWrite(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image158)
 	w.edit(chromas + ":latest")
 	w.settleWith(preview3)
@@ -130,7 +131,7 @@ func TestDeclarationSurvivesRefusedWrite(t *testing.T) {
 
 // TestSettledDeclarationIsFinal: a later edit of the annotation must not mark a version as ready that never ran.
 func TestSettledDeclarationIsFinal(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image141)
 	w.edit(chromas + ":latest")
 	w.settle()
@@ -149,7 +150,7 @@ func TestSettledDeclarationIsFinal(t *testing.T) {
 
 // TestRejectionHidesNoEdit: only the count of restarts shows an edit that was set back, and a rejection erases it.
 func TestRejectionHidesNoEdit(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image141)
 	w.SetFunctionDown(true)
 	for _, image := range []string{image159, image141} {
@@ -171,7 +172,7 @@ func TestRejectionHidesNoEdit(t *testing.T) {
 
 // TestEditOfRejectedPodCounts as started, so the permission for a plain downgrade is not enough.
 func TestEditOfRejectedPodCounts(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image141)
 	w.annotate("demo", chroma.AnnotationAllowDowngrade, "true")
 	w.SetFunctionDown(true)
@@ -188,7 +189,7 @@ func TestEditOfRejectedPodCounts(t *testing.T) {
 
 // A later incident has another code, even if the same image appears again.
 func TestIncidentCodesDiffer(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image158)
 	w.edit("docker.io/chromadb/chroma:latest")
 	first := w.chroma("demo").Status.DataVersionUnknownIncident
@@ -204,7 +205,7 @@ func TestIncidentCodesDiffer(t *testing.T) {
 
 // TestUnversionedImageAgainIsNewIncident: its tag may have moved meanwhile.
 func TestUnversionedImageAgainIsNewIncident(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image158)
 	w.edit(chromas + ":latest")
 	first := w.chroma("demo").Status.DataVersionUnknownIncident
@@ -218,7 +219,7 @@ func TestUnversionedImageAgainIsNewIncident(t *testing.T) {
 
 // If an image of VecturaDB without a version ran last, the user must declare the version of VecturaDB.
 func TestVecturaDBWithoutVersion(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image159)
 	w.edit("ghcr.io/vecturadb/vecturadb:latest")
 	of := w.chroma("demo").Status
@@ -250,7 +251,7 @@ func TestManualUpgradeIsRecorded(t *testing.T) {
 
 // TestManualUpgradeSurvivesLostPod if its image was ready. The spec still asks for the older one.
 func TestManualUpgradeSurvivesLostPod(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	for name, tc := range map[string]struct {
 		agent string
 		fault simulator.ImageFault
@@ -278,7 +279,7 @@ func TestManualUpgradeSurvivesLostPod(t *testing.T) {
 
 // TestBlanksInVersionRecordAreNoIncident, after a user edited the annotations of a retained PVC.
 func TestBlanksInVersionRecordAreNoIncident(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image159)
 	w.deleteChroma("demo", metav1.DeletePropagationBackground)
 	w.settle()
@@ -291,7 +292,7 @@ func TestBlanksInVersionRecordAreNoIncident(t *testing.T) {
 }
 
 func TestManualDowngradeReplacesPod(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image159)
 	before := w.pod("demo").GetUID()
 	w.edit(image158)
@@ -302,7 +303,7 @@ func TestManualDowngradeReplacesPod(t *testing.T) {
 
 // An edit to another product, or to a version without a listed upgrade, is also an incident.
 func TestManualEditToOtherProduct(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image159)
 	w.edit("ghcr.io/vecturadb/vecturadb:1.0.0-preview.3")
 	w.want("demo", finding.UpgradeBlocked, metav1.ConditionTrue, finding.DataVersionUnknown)
@@ -310,7 +311,7 @@ func TestManualEditToOtherProduct(t *testing.T) {
 
 // An edit back to the wanted image is also an incident, if the function could not see which image ran in between.
 func TestWantedImageAfterRestartIsIncident(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image159)
 	w.SetFunctionDown(true)
 	w.edit("docker.io/chromadb/chroma:1.5.10.dev37")
@@ -343,7 +344,7 @@ func TestWebhookAddsDigest(t *testing.T) {
 
 // A digest without a tag makes the version unknown.
 func TestWebhookRemovesTag(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := newWorld(t, nil)
 	w.SetImageWebhook(func(string) string { return "docker.io/chromadb/chroma@sha256:" + strings.Repeat("a", 64) }, false)
 	w.apply(chromaOf("demo", image159, nil))
@@ -353,7 +354,7 @@ func TestWebhookRemovesTag(t *testing.T) {
 
 // If the version changes, the reason is ImageRewritten, and the record has the higher version.
 func TestWebhookChangesVersion(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := newWorld(t, nil)
 	w.SetImageWebhook(func(string) string { return image159 }, false)
 	w.apply(chromaOf("demo", image158, nil))
@@ -369,7 +370,7 @@ func TestWebhookChangesVersion(t *testing.T) {
 
 // TestEditOfStoppingPod: no image starts in a Pod that is being deleted, so the data is still of the version before.
 func TestEditOfStoppingPod(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image158)
 	w.must(w.Delete(kindPod, namespace, chroma.PodName("demo"), metav1.DeletePropagationBackground))
 	w.must(w.SetImage(namespace, chroma.PodName("demo"), image159))
@@ -383,7 +384,7 @@ func TestEditOfStoppingPod(t *testing.T) {
 
 // TestImageSetBackAfterDeclaration: the declaration was about another image, so the version that runs instead is unknown.
 func TestImageSetBackAfterDeclaration(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, preview3)
 	w.SetUnschedulable(true)
 	w.losePod()

@@ -11,11 +11,12 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestLargerGatewayLeavesServerItsQuota(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := newWorld(t, nil)
 	w.apply(memoryQuota("2200Mi"))
 	w.settleWith(image159, withMemory("1Gi"), withGateway)
@@ -44,7 +45,7 @@ func TestLargerGatewayLeavesServerItsQuota(t *testing.T) {
 
 // TestGatewayWithOtherAccessLosesItsClients if an invalid spec keeps it from following the server.
 func TestGatewayWithOtherAccessLosesItsClients(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	w := newWorld(t, nil)
 	w.addSecret(tokensSecret)
 	w.addSecret("demo-tls")
@@ -58,7 +59,7 @@ func TestGatewayWithOtherAccessLosesItsClients(t *testing.T) {
 }
 
 func TestServerMustNotAvoidItsGateway(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	for want, selected := range map[string]map[string]string{
 		"server":  {"app.kubernetes.io/name": "chroma"},
 		"gateway": {"app.kubernetes.io/name": "chroma", "app.kubernetes.io/component": "server"},

@@ -22,6 +22,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 	"github.com/function-chroma/function-chroma/test/support/faults"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -119,7 +120,7 @@ func (w *world) addGatewayPod(image string) {
 }
 
 func TestGatewayIsAddedAndRemovedInOrder(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	for _, line := range simulator.Lines() {
 		t.Run(string(line), func(t *testing.T) {
 			w := newWorld(t, func(config *simulator.Config) { config.Crossplane = line })
@@ -186,7 +187,7 @@ func TestChromaWithoutGatewayAsksNothingForIt(t *testing.T) {
 }
 
 func TestNewChromaWaitsForItsGateway(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	for name, define := range map[string]func(*simulator.Config){"Namespaced": nil, "Claim": claimBacked} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, define)
@@ -212,7 +213,7 @@ func TestNewChromaWaitsForItsGateway(t *testing.T) {
 }
 
 func TestGatewayStaysWhileServerRestarts(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	w := newWorld(t, nil)
 	w.addSecret(tokensSecret)
 	w.settleWith(image158, withAccess, withGateway)
@@ -239,7 +240,7 @@ func TestGatewayStaysWhileServerRestarts(t *testing.T) {
 
 // TestGatewayFollowsServingPod while a refused downgrade holds the new Pod back.
 func TestGatewayFollowsServingPod(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	w := newWorld(t, nil)
 	w.addSecret(tokensSecret)
 	w.addSecret("demo-tls")
@@ -270,7 +271,7 @@ func TestGatewayFollowsServingPod(t *testing.T) {
 }
 
 func TestGatewayFollowsImageOfAgent(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	const next = "registry.example.org/function-chroma:v1.1.0"
 	w := newWorld(t, nil)
 	w.settleWith(image159, withGateway)
@@ -304,7 +305,7 @@ func unreadies(c store.Change) bool {
 
 // TestBlockedGatewayLeavesServerReady for a running Chroma and for a new one.
 func TestBlockedGatewayLeavesServerReady(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	taken := func(kind schema.GroupVersionKind, name string) func(*world) {
 		return func(w *world) {
 			w.apply(store.Key{GVK: kind, Namespace: namespace, Name: name}.Object(map[string]any{"spec": map[string]any{}}))
@@ -363,7 +364,7 @@ func TestBlockedGatewayLeavesServerReady(t *testing.T) {
 }
 
 func TestUnreadableHoldTimeoutKeepsGateway(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	w := newWorld(t, nil)
 	w.settleWith(image159, withGateway)
 	invalid := chromaOf("demo", image159, withGateway)
@@ -380,7 +381,7 @@ func TestUnreadableHoldTimeoutKeepsGateway(t *testing.T) {
 
 // TestRefusedSwitchIsReportedForGateway: the server is as ready as before.
 func TestRefusedSwitchIsReportedForGateway(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	for name, switches := range map[string]func(*unstructured.Unstructured) bool{
 		"demo-rw":     func(o *unstructured.Unstructured) bool { return componentOf(o) == "gateway" },
 		"demo-access": func(o *unstructured.Unstructured) bool { return len(store.At[[]any](o, "spec", "ingress")) > 3 },
@@ -407,7 +408,7 @@ func TestRefusedSwitchIsReportedForGateway(t *testing.T) {
 }
 
 func TestGatewayReportsItsPods(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	const broken = "registry.example.org/broken:v1"
 	failure := map[string]any{"type": "ReplicaFailure", "status": "True", "message": `pods "demo-gateway-x7k2p" is forbidden: violates PodSecurity`}
 	for name, tc := range map[string]struct {
@@ -445,7 +446,7 @@ func TestGatewayReportsItsPods(t *testing.T) {
 }
 
 func TestDeletedGatewayGivesClientsBack(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := newWorld(t, nil)
 	w.settleWith(image159, withGateway)
 	w.SetStuck(kindDeployment, namespace, "demo-gateway", true)
@@ -460,7 +461,7 @@ func TestDeletedGatewayGivesClientsBack(t *testing.T) {
 // TestServerNeverWaitsForBudgetOfGateway: with an older ClusterRole, a reconciliation that asks for a PodDisruptionBudget times out. A taken
 // name makes the function ask again and again.
 func TestServerNeverWaitsForBudgetOfGateway(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	w := newWorld(t, nil)
 	w.apply(store.Key{GVK: kindBudget, Namespace: namespace, Name: "demo-gateway"}.Object(nil))
 	w.settleWith(image158, withGateway)
@@ -480,7 +481,7 @@ func TestServerNeverWaitsForBudgetOfGateway(t *testing.T) {
 }
 
 func TestDeletedChromaLeavesNoGateway(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := newWorld(t, nil)
 	w.settleWith(image159, withGateway)
 	w.must(w.Delete(kindChroma, namespace, "demo", metav1.DeletePropagationForeground))
@@ -493,7 +494,7 @@ func TestDeletedChromaLeavesNoGateway(t *testing.T) {
 }
 
 func TestNewGatewayPodsGetClientsWithoutServer(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	w := newWorld(t, nil)
 	w.settleWith(image159, withGateway)
 	w.SetImageFault(image159, simulator.ImageFault{NeverReady: true})

@@ -12,6 +12,7 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -40,7 +41,7 @@ func asleep(c *chroma.Chroma) { c.Spec.Hibernate = true }
 
 // Reading all Pods of a namespace costs more with each Chroma.
 func TestAllPodsAreReadOnlyWhenNeeded(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	restart := func(w *world) {
 		w.must(w.Delete(kindPod, namespace, "demo-1", metav1.DeletePropagationBackground))
 		w.settle()
@@ -85,7 +86,7 @@ func TestAllPodsAreReadOnlyWhenNeeded(t *testing.T) {
 }
 
 func TestServerWaitsForOtherPodOnPVC(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	cases := map[string]struct {
 		before func(*world)
 		want   finding.Reason

@@ -12,6 +12,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/versions"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -54,7 +55,7 @@ func TestDowngradeNeedsAnnotations(t *testing.T) {
 }
 
 func TestUntestedUpgradeNeedsAnnotation(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	const preview9, preview10 = "ghcr.io/vecturadb/vecturadb:1.0.0-preview.9", "ghcr.io/vecturadb/vecturadb:1.0.0-preview.10"
 	w := ready(t, preview9)
 	w.apply(chromaOf("demo", preview10, nil))
@@ -85,7 +86,7 @@ func TestUnneededOverrideIsReported(t *testing.T) {
 }
 
 func TestReturnFromVecturaDBNeedsConfirmation(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	w := ready(t, image159)
 	w.apply(chromaOf("demo", preview3, nil))
 	w.settle()
@@ -120,7 +121,7 @@ func TestReturnFromVecturaDBNeedsConfirmation(t *testing.T) {
 }
 
 func TestUpgradeAfterReturnFromVecturaDB(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	const newer = chromas + ":1.5.10"
 	w := ready(t, image159)
 	w.apply(chromaOf("demo", preview3, nil))
@@ -138,7 +139,7 @@ func TestUpgradeAfterReturnFromVecturaDB(t *testing.T) {
 
 // TestRecordKeepsEarlierProduct: after a return to an older VecturaDB, the highest one stays ahead, although it was ready before.
 func TestRecordKeepsEarlierProduct(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	w := ready(t, preview3)
 	w.setAgent("Disabled")
 	w.annotate("demo", chroma.AnnotationAllowProductChange, chroma.AnnotationTrue)
@@ -161,7 +162,7 @@ func TestRecordKeepsEarlierProduct(t *testing.T) {
 }
 
 func TestRefusedImageKeepsRunningPod(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	cases := map[string]struct {
 		reason  string
 		image   string
@@ -188,7 +189,7 @@ func TestRefusedImageKeepsRunningPod(t *testing.T) {
 }
 
 func TestUselessDeclarationIsExplained(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for name, value := range map[string]string{"Malformed": "1.5.9", "WrongCode": "1.5.9/0000", "NoVersion": "latest/"} {
 		t.Run(name, func(t *testing.T) {
 			w := ready(t, image159)
@@ -207,7 +208,7 @@ func TestUselessDeclarationIsExplained(t *testing.T) {
 }
 
 func TestUnknownProductNeedsDeclaration(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	const image = "registry.example.org/search/database:1.5.9"
 	w := newWorld(t, func(c *simulator.Config) {
 		c.Composites[0].Input.Fields["images"] = structpb.NewStructValue(&structpb.Struct{Fields: map[string]*structpb.Value{
@@ -232,7 +233,7 @@ func TestUnknownProductNeedsDeclaration(t *testing.T) {
 
 // TestMirrorAsDefaultImage: the Input says once which product the mirror contains.
 func TestMirrorAsDefaultImage(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	const mirror = "registry.example.org/search/database"
 	w := newWorld(t, nil)
 	input, err := structpb.NewStruct(map[string]any{

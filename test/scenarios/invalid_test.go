@@ -13,6 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/test/support/faults"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -46,7 +47,7 @@ func TestInvalidPodKeepsRunningPod(t *testing.T) {
 
 // TestInvalidSpecStartsLastReady when the Pod is lost.
 func TestInvalidSpecStartsLastReady(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for name, lose := range map[string]func(*world){
 		"PodDeleted": (*world).losePod,
 		"PodEvicted": func(w *world) {
@@ -79,7 +80,7 @@ func TestInvalidSpecStartsLastReady(t *testing.T) {
 
 // TestUnknownClassKeepsRunningPod: nor does its image count as run.
 func TestUnknownClassKeepsRunningPod(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image158)
 	before := w.pod("demo").GetUID()
 	w.apply(chromaOf("demo", image159, func(c *chroma.Chroma) { c.Spec.PriorityClassName = "serch-critical" }))
@@ -103,7 +104,7 @@ func TestUnknownClassKeepsRunningPod(t *testing.T) {
 
 // TestDeletedClassKeepsRunningPod: the API deletes a class that Pods have.
 func TestDeletedClassKeepsRunningPod(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	classed := func(c *chroma.Chroma) { c.Spec.PriorityClassName = someClass }
 	w := newWorld(t, nil)
 	w.apply(priorityClass(someClass), chromaOf("demo", image158, classed))
@@ -124,7 +125,7 @@ func TestDeletedClassKeepsRunningPod(t *testing.T) {
 
 // TestRecordPrecedesValidation: a right that Crossplane lacks makes it wait for the answer.
 func TestRecordPrecedesValidation(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	w := ready(t, "docker.io/chromadb/chroma:1.5.7")
 	w.apply(chromaOf("demo", image159, func(c *chroma.Chroma) { c.Spec.PriorityClassName = absentClass }))
 	w.settle()
@@ -146,7 +147,7 @@ func TestRecordPrecedesValidation(t *testing.T) {
 
 // TestInvalidSpecRecordsManualEdit: what ran, ran.
 func TestInvalidSpecRecordsManualEdit(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image141)
 	w.apply(chromaOf("demo", image141, misselected))
 	w.settle()
@@ -169,7 +170,7 @@ func TestInvalidSpecRecordsManualEdit(t *testing.T) {
 
 // TestInvalidSpecStillRetainsPVC.
 func TestInvalidSpecStillRetainsPVC(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := newWorld(t, nil)
 	w.apply(chromaOf("demo", image158, func(c *chroma.Chroma) { c.Spec.PVCDeletionPolicy = chroma.PVCDelete }))
 	w.settle()
@@ -187,7 +188,7 @@ func TestInvalidSpecStillRetainsPVC(t *testing.T) {
 
 // TestTwoRefusedWritesAreReported: each ends the reconciliation before the status is written.
 func TestTwoRefusedWritesAreReported(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	w := newWorld(t, nil)
 	w.Refuse(&faults.Refusal{Actor: "crossplane", Kind: "ConfigMap", Code: 403, Message: "policy"})
 	w.Refuse(&faults.Refusal{Actor: "crossplane", Kind: "Service", Code: 403, Message: "policy"})

@@ -14,6 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/decider/singlenode/objects"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -43,7 +44,7 @@ func (w *world) refuseContainers(refused func(name, cpu string) bool) {
 
 // TestAgentGetsWhatNamespaceAffords beside a server with 1 CPU. The Pod of a backup has the same limits as the server.
 func TestAgentGetsWhatNamespaceAffords(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	rule := func(object *unstructured.Unstructured, spec map[string]any) func(*world) {
 		object.Object["spec"] = spec
 		return func(w *world) { w.apply(object) }
@@ -106,7 +107,7 @@ func TestAgentGetsWhatNamespaceAffords(t *testing.T) {
 
 // TestUpgradeWithBackupsOutlastsRefusedAgent: the try with the larger agent does not count as a refusal of the new image.
 func TestUpgradeWithBackupsOutlastsRefusedAgent(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := newWorld(t, nil)
 	w.addSecret("demo-backup")
 	w.apply(chromaOf("demo", image158, withBackup))

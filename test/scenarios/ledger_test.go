@@ -16,6 +16,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -32,7 +33,7 @@ func (w *world) recordOnPVC() map[string]string {
 }
 
 func TestRecordPrecedesPod(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image158)
 	w.apply(chromaOf("demo", image159, nil))
 	w.settle()
@@ -64,7 +65,7 @@ func TestRecordPrecedesPod(t *testing.T) {
 
 // A separate Object writes the annotations, so that a refused size does not block the record.
 func TestOnlyLedgerObjectWritesRecord(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image158)
 	w.edit("docker.io/chromadb/chroma:latest") // The record of an incident has all of its fields.
 	pvc := w.Get(kindPVC, namespace, "demo-1")
@@ -106,7 +107,7 @@ func TestRemovedRecordIsRestored(t *testing.T) {
 }
 
 func TestRefusedSizeKeepsRecord(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	w := ready(t, image158)
 	w.Admit(func(request *store.Request) error {
 		if request.Key.GVK != kindPVC || request.Object == nil {
@@ -126,7 +127,7 @@ func TestRefusedSizeKeepsRecord(t *testing.T) {
 }
 
 func TestSimulatedVolumeRemembersVersions(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	w := ready(t, image158)
 	pvc := w.pvc("demo").GetUID()
 	w.edit(image159)
@@ -146,7 +147,7 @@ func TestSimulatedVolumeRemembersVersions(t *testing.T) {
 
 // TestVersionFromBackupStaysRecorded: the new Chroma had recorded the same version for its empty volume, and never started it.
 func TestVersionFromBackupStaysRecorded(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	r := newRun(t, 1, realFunction)
 	r.create(image159)
 	r.did(r.ask(imagePreview2))

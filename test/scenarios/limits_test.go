@@ -14,6 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 	"github.com/function-chroma/function-chroma/test/support/faults"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -162,7 +163,7 @@ func limits() map[excuse]func(*run) {
 
 // TestEachExcuseIsNeeded fails when the function no longer has a limit. Then remove the excuse, and the limit from the documentation.
 func TestEachExcuseIsNeeded(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	stories := map[string]func(*run){}
 	for e := range excuse(len(excuseNames)) {
 		if stories[e.String()] = limits()[e]; limits()[e] == nil {
@@ -184,7 +185,7 @@ func TestEachExcuseIsNeeded(t *testing.T) {
 
 // TestUncertainHistoryAllowsNothing plays stories in which the function cannot know what has run. It refuses, and names the next step.
 func TestUncertainHistoryAllowsNothing(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for name, tc := range map[string]struct {
 		story func(*run)
 		want  finding.Reason
@@ -239,7 +240,7 @@ func TestUncertainHistoryAllowsNothing(t *testing.T) {
 }
 
 func TestRemovedPermissionStopsPendingVersion(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	for name, moment := range map[string]func(*run) bool{
 		"OldPodRuns": func(r *run) bool { return r.chroma("demo").Status.DataAttempt != nil },
 		"OldPodEnds": func(r *run) bool { return r.pod("demo").GetDeletionTimestamp() != nil },
@@ -262,7 +263,7 @@ func TestRemovedPermissionStopsPendingVersion(t *testing.T) {
 }
 
 func TestAcceptedCasesAreCounted(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for counter, story := range map[string]func(*run){
 		acceptedDeclarationIgnored: func(r *run) {
 			r.setAgent("Disabled")

@@ -14,12 +14,13 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 	"github.com/function-chroma/function-chroma/test/support/faults"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestMistypedTagLeavesNoTrace: no image of these names exists, so none of them has opened the data.
 func TestMistypedTagLeavesNoTrace(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	const newer = chromas + ":1.5.90"
 	deletePod := func(w *world) { w.must(w.Delete(kindPod, namespace, "demo-1", metav1.DeletePropagationBackground)) }
 	for name, tc := range map[string]struct {
@@ -90,7 +91,7 @@ func TestMistypedTagLeavesNoTrace(t *testing.T) {
 
 // TestStartedVersionCounts: it can have changed the data.
 func TestStartedVersionCounts(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	w := ready(t, image141)
 	w.SetImageFault(image159, simulator.ImageFault{NeverReady: true})
 	w.apply(chromaOf("demo", image159, nil))
@@ -107,7 +108,7 @@ func TestStartedVersionCounts(t *testing.T) {
 
 // TestMistypedTagAfterDowngrade: the annotations that allowed the downgrade are gone by then.
 func TestMistypedTagAfterDowngrade(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	const mistyped = chromas + ":1.5.90"
 	for _, agent := range []string{"Enabled", "Disabled"} {
 		t.Run("Agent"+agent, func(t *testing.T) {
@@ -136,7 +137,7 @@ func TestMistypedTagAfterDowngrade(t *testing.T) {
 
 // TestUnstartedVersionIsNoDowngrade: the checks know that no server has opened the volume, also after a user deleted the record's Object.
 func TestUnstartedVersionIsNoDowngrade(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	r := newRun(t, 1, realFunction)
 	r.SetImageFault(image158, simulator.ImageFault{Pull: true})
 	r.did(r.createXR(nil))
@@ -155,7 +156,7 @@ func TestUnstartedVersionIsNoDowngrade(t *testing.T) {
 // TestMistypedTagAfterRestore with an image that is too old for the backup: the annotation of the running Pod then has all that the
 // version record has.
 func TestMistypedTagAfterRestore(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	const mistyped = chromas + ":1.5.90"
 	w := ready(t, image159)
 	w.BackUp(w.pvc("demo").GetUID(), "demo")
@@ -173,7 +174,7 @@ func TestMistypedTagAfterRestore(t *testing.T) {
 
 // TestRefusedProductStaysRefused: two products were recorded for a new Chroma before its agent restored the data of one of them.
 func TestRefusedProductStaysRefused(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	w := ready(t, preview3)
 	w.BackUp(w.pvc("demo").GetUID(), "demo")
 	w.deleteChroma("demo", metav1.DeletePropagationBackground)
@@ -192,7 +193,7 @@ func TestRefusedProductStaysRefused(t *testing.T) {
 
 // TestImageChangeWhilePodGetsNode: the function records the next version while the Pod is unschedulable. Then VecturaDB gets the data after all.
 func TestImageChangeWhilePodGetsNode(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	runs := func(w *world) bool { return w.running("demo") == preview3 }
 	crashed := func(w *world) bool {
 		restarted := func(c corev1.ContainerStatus) bool { return c.RestartCount > 0 }
@@ -241,7 +242,7 @@ func TestImageChangeWhilePodGetsNode(t *testing.T) {
 // TestImageChangeBeforeUnseenStart: the function records the next version while the Pod is unschedulable. While the function is down, VecturaDB
 // gets the data after all.
 func TestImageChangeBeforeUnseenStart(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	drain := func(w *world) { w.must(w.Delete(kindPod, namespace, "demo-1", metav1.DeletePropagationBackground)) }
 	crash := func(w *world) { w.CrashPod(namespace, "demo-1", 137, false) }
 	for name, tc := range map[string]struct {
@@ -295,7 +296,7 @@ func (w *world) rejectPod(containers []any) {
 
 // TestVersionOfRejectedPodCounts: its status no longer shows that the server has run.
 func TestVersionOfRejectedPodCounts(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	unknown := map[string]any{"terminated": map[string]any{"exitCode": int64(137), "reason": "ContainerStatusUnknown"}}
 	for name, containers := range map[string][]any{
 		"NoStatus":      nil,

@@ -32,6 +32,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/settings"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -982,7 +983,7 @@ func (r *run) editAtFirstWrite(image string) {
 
 // TestHarnessFindsMutants lets each mutant live through its story, and asserts that the rule finds it.
 func TestHarnessFindsMutants(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for name, m := range mutants() {
 		t.Run(name, func(t *testing.T) {
 			found := newRun(t, 1, m.function).live(m.story)
@@ -995,7 +996,7 @@ func TestHarnessFindsMutants(t *testing.T) {
 
 // TestFunctionPassesScenarios is the other half: the mistakes are found, and not the stories.
 func TestFunctionPassesScenarios(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for name, m := range mutants() {
 		t.Run(name, func(t *testing.T) {
 			r := newRun(t, 1, realFunction)

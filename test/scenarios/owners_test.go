@@ -10,6 +10,7 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -38,7 +39,7 @@ func (r *run) removeOwners(c *choice) bool {
 
 // TestObjectWithoutOwnerIsDeleted although Crossplane 2.4 deletes only what it controls. The result equals that with owners.
 func TestObjectWithoutOwnerIsDeleted(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	backup := func(c *chroma.Chroma) {
 		c.Spec.Backup = &chroma.Backup{Schedule: "0 3 * * *", RepositorySecret: chroma.SecretReference{Name: "backups"}}
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/test/support/faults"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -25,7 +26,7 @@ func simulatorKindObject() schema.GroupVersionKind {
 }
 
 func TestPodReasons(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	cases := map[string]struct {
 		reason string
 		fault  simulator.ImageFault
@@ -83,7 +84,7 @@ func TestMissingStorageClassIsNamedSoon(t *testing.T) {
 }
 
 func TestEvictedPodIsReplaced(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for _, phase := range []string{"Failed", "Succeeded"} {
 		t.Run(phase, func(t *testing.T) {
 			w := ready(t, image159)
@@ -101,7 +102,7 @@ func TestEvictedPodIsReplaced(t *testing.T) {
 
 // The Node is NotReady after 40 s, and Kubernetes evicts the Pod five minutes later.
 func TestLostNodeIsNamedUntilItReturns(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for _, away := range []time.Duration{time.Minute, 7 * time.Minute} {
 		w := ready(t, image159)
 		w.SetNodeLost("node-1", true)
@@ -117,7 +118,7 @@ func TestLostNodeIsNamedUntilItReturns(t *testing.T) {
 }
 
 func TestPodOnLostNodeIsKept(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	w := ready(t, image158)
 	w.SetNodeLost("node-1", true)
 	w.Advance(time.Minute)
@@ -137,7 +138,7 @@ func TestPodOnLostNodeIsKept(t *testing.T) {
 }
 
 func TestRefusedPodIsRetried(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for name, code := range map[string]int{"Quota403": 403, "Invalid422": 422} {
 		t.Run(name, func(t *testing.T) {
 			w := ready(t, image158)
@@ -161,7 +162,7 @@ func TestRefusedPodIsRetried(t *testing.T) {
 }
 
 func TestNamesOfOthersAreNeverTouched(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	cases := map[string]*unstructured.Unstructured{
 		"ConfigMap": {Object: map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": "demo-config", "namespace": namespace}, "data": map[string]any{"mine": "yes"}}},
 		"Service":   {Object: map[string]any{"apiVersion": "v1", "kind": "Service", "metadata": map[string]any{"name": "demo-rw", "namespace": namespace}, "spec": map[string]any{"ports": []any{map[string]any{"port": int64(80)}}}}},

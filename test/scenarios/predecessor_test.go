@@ -13,6 +13,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -41,7 +42,7 @@ func composed() map[schema.GroupVersionKind][]string {
 }
 
 func TestPredecessorIsAwaited(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for _, policy := range []chroma.PVCDeletionPolicy{chroma.PVCRetain, chroma.PVCDelete} {
 		t.Run(string(policy), func(t *testing.T) {
 			w := newWorld(t, nil)
@@ -95,7 +96,7 @@ func TestOrphansAreNoNameConflict(t *testing.T) {
 }
 
 func TestDeletionDuringOutageKeepsRecord(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	for _, propagation := range []metav1.DeletionPropagation{metav1.DeletePropagationBackground, metav1.DeletePropagationOrphan} {
 		t.Run(string(propagation), func(t *testing.T) {
 			w := ready(t, image158)
@@ -123,7 +124,7 @@ func TestDeletionDuringOutageKeepsRecord(t *testing.T) {
 // The composite behind a claim has a generated name, and so a field manager of its own. The fields of the earlier
 // manager stay in an adopted Object, even if the function no longer sends them.
 func TestAdoptedObjectCreatesAcceptedPVC(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	for _, policy := range []struct{ before, after chroma.PVCDeletionPolicy }{
 		{chroma.PVCRetain, chroma.PVCRetain}, {chroma.PVCDelete, chroma.PVCRetain}, {chroma.PVCDelete, chroma.PVCDelete},
 	} {

@@ -32,8 +32,8 @@ import (
 	"github.com/function-chroma/function-chroma/internal/settings"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/requests"
-	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 const (
@@ -578,9 +578,9 @@ func ranLast(of *chroma.Chroma) string {
 func TestSimulation(t *testing.T) {
 	want, players := number(t, "SIM_ACTIONS", 3000), runtime.GOMAXPROCS(0)
 	switch {
-	case !skip.RunsVariants():
+	case !level.Includes(level.Merge):
 		want, players = 1, 1 // One sequence, however many cores the machine has.
-	case testing.Short():
+	case !level.Includes(level.All):
 		want = 300
 	}
 	least := number(t, "SIM_LEAST", 0)

@@ -12,6 +12,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/test/support/faults"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -26,7 +27,7 @@ func withPolicy(policy chroma.PVCDeletionPolicy) func(*chroma.Chroma) {
 }
 
 func TestDeletionPolicies(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for name, propagation := range map[string]metav1.DeletionPropagation{
 		"Background": metav1.DeletePropagationBackground, "Foreground": metav1.DeletePropagationForeground,
 	} {
@@ -51,7 +52,7 @@ func TestDeletionPolicies(t *testing.T) {
 }
 
 func TestRetainedPVCSurvivesOutage(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for name, down := range map[string]struct{ function, provider bool }{
 		"OnlyTheFunction": {function: true}, "OnlyTheProvider": {provider: true}, "Both": {function: true, provider: true},
 	} {
@@ -82,7 +83,7 @@ func TestRetainedPVCSurvivesOutage(t *testing.T) {
 }
 
 func TestUsedPVCIsProtected(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image159)
 	w.must(w.Delete(kindPVC, namespace, "demo-1", metav1.DeletePropagationBackground))
 	w.Advance(time.Hour)
@@ -98,7 +99,7 @@ func TestUsedPVCIsProtected(t *testing.T) {
 }
 
 func TestDeletionPolicyChange(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := newWorld(t, nil)
 	w.apply(chromaOf("demo", image159, withPolicy(chroma.PVCDelete)))
 	w.settle()
@@ -129,7 +130,7 @@ func TestRecreatedChromaReadsRecord(t *testing.T) {
 }
 
 func TestRecreatedChromaUsesRecoveryImage(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image158)
 	w.deleteChroma("demo", metav1.DeletePropagationBackground)
 	w.apply(chromaOf("demo", "", nil))
@@ -144,7 +145,7 @@ func TestRecreatedChromaUsesRecoveryImage(t *testing.T) {
 
 // A Chroma can be deleted and created again at once, with the provider up and down, with Retain and Delete.
 func TestDeleteAndCreateAtOnce(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for _, policy := range []chroma.PVCDeletionPolicy{chroma.PVCRetain, chroma.PVCDelete} {
 		for name, down := range map[string]bool{"ProviderUp": false, "ProviderDown": true} {
 			t.Run(string(policy)+name, func(t *testing.T) {
@@ -183,7 +184,7 @@ func foreign(labels map[string]any, annotations map[string]any) *unstructured.Un
 }
 
 func TestAdoptionNeedsBothLabels(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	labels := map[string]any{chroma.LabelChroma: "demo", chroma.LabelManagedBy: chroma.ManagedByOperator}
 	cases := map[string]struct {
 		reason              string
@@ -219,7 +220,7 @@ func TestAdoptionNeedsBothLabels(t *testing.T) {
 // TestLostPVCSettles: the provider tries to create it every 30 seconds and notes that on the Object.
 // The notes are the provider's: kept by us they would be written back each time.
 func TestLostPVCSettles(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image159)
 	w.must(w.Delete(kindPVC, namespace, "demo-1", metav1.DeletePropagationBackground))
 	w.losePod()
@@ -241,7 +242,7 @@ func TestLostPVCSettles(t *testing.T) {
 }
 
 func TestLostPVCIsNotReplaced(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image159)
 	lost := w.pvc("demo").GetUID()
 	w.must(w.Delete(kindPVC, namespace, "demo-1", metav1.DeletePropagationBackground))
@@ -273,7 +274,7 @@ func TestLostPVCIsNotReplaced(t *testing.T) {
 }
 
 func TestReplacementPVCNeedsConfirmation(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image159)
 	w.SetFunctionDown(true)
 	w.must(w.Delete(kindPVC, namespace, "demo-1", metav1.DeletePropagationBackground))
@@ -304,7 +305,7 @@ func TestPVCMountedByOtherPod(t *testing.T) {
 }
 
 func TestSuccessorAdoptsOrphans(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image159)
 	pod, pvc := w.pod("demo").GetUID(), w.pvc("demo").GetUID()
 	w.deleteChroma("demo", metav1.DeletePropagationOrphan)
@@ -346,7 +347,7 @@ func TestPVCExpansion(t *testing.T) {
 }
 
 func TestRefusedExpansionIsRetried(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image159)
 	pod := w.pod("demo").GetUID()
 	w.Refuse(&faults.Refusal{Actor: "provider-kubernetes", Kind: "PersistentVolumeClaim", Code: 403, Message: "exceeded quota: disk, requested: requests.storage=20Gi"})
@@ -368,7 +369,7 @@ func TestRefusedExpansionIsRetried(t *testing.T) {
 }
 
 func TestDeletedObjectKeepsData(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image159)
 	pvc, pod := w.pvc("demo").GetUID(), w.pod("demo").GetUID()
 	object := simulatorKindObject()

@@ -11,13 +11,14 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/test/support/faults"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestChromaReadyWithServer: Crossplane alone would call it Ready once all that is composed is, and a Pod
 // that was refused is not composed.
 func TestChromaReadyWithServer(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	refuse := func(kind string) func(*world) {
 		return func(w *world) {
 			w.Refuse(&faults.Refusal{Actor: simulator.ActorCrossplane, Kind: kind, Code: 403, Message: "exceeded quota: few"})
@@ -72,7 +73,7 @@ func TestChromaReadyWithServer(t *testing.T) {
 
 // TestReadyComesWithItsStatus: after kubectl wait --for=condition=Ready, kubectl get shows the phase and the image of the ready server.
 func TestReadyComesWithItsStatus(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for name, fresh := range map[string]func(*testing.T) *world{
 		"Namespaced":  func(t *testing.T) *world { t.Helper(); return newWorld(t, nil) },
 		"ClaimBacked": newClaimBacked,

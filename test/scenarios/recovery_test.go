@@ -11,6 +11,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -57,7 +58,7 @@ func TestRefusedSpecStartsRecoveryImage(t *testing.T) {
 }
 
 func TestRecoveryImageWasReadyOnData(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	const newer, elsewhere = chromas + ":1.5.10", "ghcr.io/chroma-core/chroma:1.5.11"
 	w := ready(t, image158)
 	w.wantRecovery("created", image158)
@@ -88,7 +89,7 @@ func TestRecoveryImageWasReadyOnData(t *testing.T) {
 
 // TestRollbackSurvivesLostPod: the annotations that allowed the rollback are gone, and the newer version would crash again.
 func TestRollbackSurvivesLostPod(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for _, older := range []string{image158, image141} {
 		t.Run(older, func(t *testing.T) {
 			w := ready(t, older)
@@ -112,7 +113,7 @@ func TestRollbackSurvivesLostPod(t *testing.T) {
 
 // TestRecoveryImageWasReady: the spec asks for something that is refused, and the Pod is lost.
 func TestRecoveryImageWasReady(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image158)
 	w.SetImageFault(image159, simulator.ImageFault{Exits: true, ExitCode: 101})
 	w.apply(chromaOf("demo", image159, nil))
@@ -127,7 +128,7 @@ func TestRecoveryImageWasReady(t *testing.T) {
 
 // TestChecksKnowUnstartedRecoveryImage: the record names 1.5.8 as recovery image, but no server was ever ready.
 func TestChecksKnowUnstartedRecoveryImage(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	r := newRun(t, 1, realFunction)
 	r.SetUnschedulable(true)
 	for _, image := range []string{image158, image159, image158} {
@@ -147,7 +148,7 @@ func TestChecksKnowUnstartedRecoveryImage(t *testing.T) {
 
 // TestChecksKeepDeclarationOfRestoredCluster: a user declared the version of a cloned PVC, which no server has opened yet.
 func TestChecksKeepDeclarationOfRestoredCluster(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	r := newRun(t, 1, realFunction)
 	r.did(r.createXR(nil))
 	r.Advance(10 * time.Second)
@@ -170,7 +171,7 @@ func TestChecksKeepDeclarationOfRestoredCluster(t *testing.T) {
 
 // TestServerRestartsWithDeclaredVersion: the image that ran has no version, and the spec asks for one that cannot read its data.
 func TestServerRestartsWithDeclaredVersion(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	const mistyped = chromas + ":1.5.90"
 	for name, lose := range map[string]func(*world){
 		"PodDeleted": (*world).losePod,
@@ -198,7 +199,7 @@ func TestServerRestartsWithDeclaredVersion(t *testing.T) {
 
 // TestRecoveryImageKeepsItsProduct: the repository of a mirror does not say the product, and the spec asks for another one.
 func TestRecoveryImageKeepsItsProduct(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	const mirror = "registry.example.org/search/database"
 	of := func(tag string, product chroma.Product) *unstructured.Unstructured {
 		return chromaOf("demo", mirror+":"+tag, func(c *chroma.Chroma) { c.Spec.Product = product })
@@ -216,7 +217,7 @@ func TestRecoveryImageKeepsItsProduct(t *testing.T) {
 }
 
 func TestForbiddenRecoveryImage(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image159)
 	before := w.pod("demo").GetUID()
 	w.allow("ghcr.io/vecturadb/vecturadb")
@@ -258,7 +259,7 @@ func TestLostPodIsNotStartedElsewhere(t *testing.T) {
 
 // TestClonedPVCGetsRecoveryImage from the volume: the user asks for a refused image before the first server is ready.
 func TestClonedPVCGetsRecoveryImage(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	r := newRun(t, 1, realFunction)
 	r.create(image159)
 	r.did(r.clonePVC(nil))
@@ -275,7 +276,7 @@ func TestClonedPVCGetsRecoveryImage(t *testing.T) {
 
 // TestWayBackNeedsItsPermissionAgain: the Chroma is created again without its annotation, before the PVC shows that the change has ended.
 func TestWayBackNeedsItsPermissionAgain(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	r := newRun(t, 1, realFunction)
 	r.create(image159)
 	r.did(r.ask(imagePreview2))

@@ -12,6 +12,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/test/support/faults"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -27,7 +28,7 @@ func (w *world) says(kind finding.ConditionType, texts ...string) {
 
 // TestRefusalWithoutMessage: those of a 422 are in an event only.
 func TestRefusalWithoutMessage(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	cases := map[string]struct {
 		kind string
 		want finding.Reason
@@ -53,7 +54,7 @@ func TestRefusalWithoutMessage(t *testing.T) {
 
 // TestRefusedPodWaitsForRetry: each try takes a few reconciliations, and there are none between the tries.
 func TestRefusedPodWaitsForRetry(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for _, code := range []int{403, 422} {
 		t.Run(fmt.Sprint(code), func(t *testing.T) {
 			w := newWorld(t, nil)
@@ -78,7 +79,7 @@ func TestRefusedPodWaitsForRetry(t *testing.T) {
 
 // TestPVCWithoutVolumeExplainsFix runs the command of the message, too.
 func TestPVCWithoutVolumeExplainsFix(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	sized := func(size string) func(*chroma.Chroma) {
 		return func(c *chroma.Chroma) { c.Spec.Storage = storageOf(size) }
 	}
@@ -116,7 +117,7 @@ func TestDeletedPVCExplainsCopy(t *testing.T) {
 
 // The function never force-deletes a Pod on a lost node. It waits, and the condition lists the options.
 func TestLostNodeIsExplained(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	w := ready(t, image159)
 	w.SetNodeLost("node-1", true)
 	w.Advance(time.Minute)
@@ -133,7 +134,7 @@ func TestLostNodeIsExplained(t *testing.T) {
 // TestLostPVCOutranksRefusedConfig: without a PVC it is not written, so that nobody learns whether the API would
 // still refuse it.
 func TestLostPVCOutranksRefusedConfig(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := newWorld(t, nil)
 	w.Refuse(&faults.Refusal{Actor: simulator.ActorCrossplane, Kind: "ConfigMap", Code: 403, Message: "exceeded quota: few"})
 	w.apply(chromaOf("demo", image159, nil))

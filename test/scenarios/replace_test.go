@@ -17,6 +17,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -78,7 +79,7 @@ func TestReplaceInEachState(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			if name != "Ready" {
-				skip.Variant(t)
+				skip.Below(t, level.Merge)
 			}
 			r := newRunWithSavedData(t, false)
 			tc.before(r)
@@ -111,7 +112,7 @@ func TestReplaceInEachState(t *testing.T) {
 }
 
 func TestReplaceStopsNothingWhilePVCStays(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	r := newRunWithSavedData(t, false)
 	pod := r.pod("demo").UID
 	r.did(r.requestReplacement())
@@ -128,7 +129,7 @@ func TestReplaceStopsNothingWhilePVCStays(t *testing.T) {
 }
 
 func TestReplacementWithoutItsBackup(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	r := newRunWithSavedData(t, true)
 	setJobStuck := func(is bool) {
 		r.SetStuck(store.Kind("batch/v1", "Job"), namespace, chroma.ReplacementBackupName("demo"), is)
@@ -158,7 +159,7 @@ func TestEmptiedVolumeIsRestoredEachTime(t *testing.T) {
 		event()
 		r.wantRestore("Succeeded PodReady Intact")
 		restores.Insert(r.pod("demo").Annotations[chroma.AnnotationRestoreID])
-		if !skip.RunsVariants() {
+		if !level.Includes(level.Merge) {
 			return
 		}
 	}
@@ -168,7 +169,7 @@ func TestEmptiedVolumeIsRestoredEachTime(t *testing.T) {
 }
 
 func TestEmptiedVolumeWaitsForUser(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	const waits = "Filling DataMissing DataMissing" //nolint:dupword // Two conditions have this reason.
 	for name, tc := range map[string]struct {
 		event func(*run)
@@ -204,7 +205,7 @@ func TestEmptiedVolumeWaitsForUser(t *testing.T) {
 
 // The version of a failed upgrade stays the highest in the record, although it was never ready.
 func TestEmptiedVolumeWaitsAfterFailedUpgrade(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	r := newRunWithSavedData(t, false)
 	ready, newer := r.spec.Spec.Image, chromas+":1.5.10"
 	r.SetImageFault(newer, simulator.ImageFault{NeverReady: true})
@@ -221,7 +222,7 @@ func TestEmptiedVolumeWaitsAfterFailedUpgrade(t *testing.T) {
 }
 
 func TestEmptiedVolumeWithoutBackupsStartsEmpty(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image159)
 	w.EmptyVolume(w.pvc("demo").UID)
 	w.losePod()
@@ -231,7 +232,7 @@ func TestEmptiedVolumeWithoutBackupsStartsEmpty(t *testing.T) {
 
 // TestCrashAfterEachWrite kills Crossplane in the same stories.
 func TestPodKilledAtEachStepOfRestore(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for _, name := range []string{"Replacement", "EmptiedVolume"} {
 		t.Run(name, func(t *testing.T) {
 			d := deeds()[name]

@@ -10,13 +10,14 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/shared/protocol"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestReplacedObjectIsTakenOver: a user deletes an object of ours and creates another one. Crossplane reconciles nothing until
 // the object has the annotation that kubectl chroma status prints.
 func TestReplacedObjectIsTakenOver(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	pod := map[string]any{"containers": []any{map[string]any{"name": "other", "image": "busybox:1"}}}
 	cases := map[string]struct {
 		role   string

@@ -19,6 +19,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/versions"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -75,7 +76,7 @@ func TestBackupPasswordReachesOnlyItsPods(t *testing.T) {
 
 // TestMissingBackupSecretIsReported before the first Job. The server starts without it.
 func TestMissingBackupSecretIsReported(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := newWorld(t, nil)
 	w.apply(chromaOf("demo", image159, withBackup))
 	w.settle()
@@ -89,7 +90,7 @@ func TestMissingBackupSecretIsReported(t *testing.T) {
 
 // TestBackupResultsOutliveTheirPods, and only a complete backup becomes status.backup.
 func TestBackupResultsOutliveTheirPods(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := newWorld(t, nil)
 	w.addSecret("demo-backup")
 	w.apply(chromaOf("demo", image159, withBackup))
@@ -132,7 +133,7 @@ func (w *world) endBackup(phase corev1.PodPhase, message string) {
 
 // TestHibernationStopsBackups although the running Pod has no agent. They start again with the agent.
 func TestHibernationStopsBackups(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := newWorld(t, nil)
 	suspended := func() bool {
 		job := decode[batchv1.CronJob](t, w.Get(batchv1.SchemeGroupVersion.WithKind("CronJob"), namespace, "demo-backup"))
@@ -156,7 +157,7 @@ func TestHibernationStopsBackups(t *testing.T) {
 }
 
 func TestOnlyTheFirstPodRestores(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	names := func(w *world) (names []string) {
 		for _, container := range w.pod("copy").Spec.InitContainers {
 			names = append(names, container.Name)
@@ -187,7 +188,7 @@ func TestOnlyTheFirstPodRestores(t *testing.T) {
 
 // TestRestoreRefusesOlderVersion than the one in the backup. Data that never had the agent shows only its format.
 func TestRestoreRefusesOlderVersion(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	first, _ := compatibility.ParseVersion(chroma.ProductChroma, "1.5.0")
 	for name, tc := range map[string]struct {
 		record  *versions.Record
@@ -221,7 +222,7 @@ func TestRestoreRefusesOlderVersion(t *testing.T) {
 
 // TestRestoreStartsVersionOfBackup if the default image is older. The image comes from the repository of the default one, which can be a mirror.
 func TestRestoreStartsVersionOfBackup(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	const mirror = "registry.example.org/search/database"
 	w := ready(t, image159)
 	w.BackUp(w.pvc("demo").GetUID(), "demo")
@@ -241,7 +242,7 @@ func TestRestoreStartsVersionOfBackup(t *testing.T) {
 
 // TestServerWaitsForRestore, however long the agent does not work: Chroma would create an empty database.
 func TestServerWaitsForRestore(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	w := newWorld(t, nil)
 	w.SetImageFault(agentImage, simulator.ImageFault{Exits: true, ExitCode: 1})
 	w.apply(chromaOf("copy", image159, restored))
@@ -259,7 +260,7 @@ func TestServerWaitsForRestore(t *testing.T) {
 
 // TestDeclaredVersionKeepsRestore: the user declared the image of a Pod that never started, so the volume is still empty.
 func TestDeclaredVersionKeepsRestore(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	w := newWorld(t, nil)
 	w.SetImageFault(agentImage, simulator.ImageFault{Pull: true})
 	w.apply(chromaOf("demo", image159, restored))
@@ -279,7 +280,7 @@ func TestDeclaredVersionKeepsRestore(t *testing.T) {
 
 // TestDeclaredVersionIsNotOfBackup: the user declared the image of a Pod that never started, so the agent still judges the backup.
 func TestDeclaredVersionIsNotOfBackup(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for name, tc := range map[string]struct{ edited, declared string }{
 		"OtherProduct":  {edited: preview3, declared: "1.0.0-preview.3"},
 		"TestedVersion": {edited: chromas + ":latest", declared: "1.5.9"},
@@ -313,7 +314,7 @@ func TestDeclaredVersionIsNotOfBackup(t *testing.T) {
 
 // TestManualEditOfRestoredServerCounts: VecturaDB opened the restored data, which the volume does not show. Chroma must not follow without a permission.
 func TestManualEditOfRestoredServerCounts(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	w := ready(t, image158)
 	w.BackUp(w.pvc("demo").GetUID(), "demo")
 	w.deleteChroma("demo", metav1.DeletePropagationBackground)
@@ -338,7 +339,7 @@ func TestManualEditOfRestoredServerCounts(t *testing.T) {
 
 // TestReadyServerNeedsNoRestore: a user declared the version of the retained volume, so only status.image shows that it has data.
 func TestReadyServerNeedsNoRestore(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	w := ready(t, image159)
 	w.edit(chromas + ":latest")
 	w.annotate("demo", chroma.AnnotationDeclaredDataVersion, "1.5.9/"+w.chroma("demo").Status.DataVersionUnknownIncident)
@@ -354,7 +355,7 @@ func TestReadyServerNeedsNoRestore(t *testing.T) {
 
 // TestUnstartedWebhookImageKeepsRestore: a webhook set another version on a Pod that never started, so the volume is still empty.
 func TestUnstartedWebhookImageKeepsRestore(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := newWorld(t, nil)
 	w.SetUnschedulable(true)
 	w.SetImageWebhook(func(string) string { return image159 }, false)
@@ -371,7 +372,7 @@ func TestUnstartedWebhookImageKeepsRestore(t *testing.T) {
 
 // A backup can be made while a new Chroma starts. Its data may then still be that of the version before.
 func TestBackupOfUnreadyChromaAllowsNoVecturaDB(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for neverReady, want := range map[bool]bool{false: true, true: false} {
 		w := ready(t, image158)
 		w.SetImageFault(image159, simulator.ImageFault{NeverReady: neverReady})

@@ -9,13 +9,14 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestManualEditsAreUndone on objects that a running server needs. The server keeps running, even while its spec is refused.
 // No object is created again: a new Service could get another address.
 func TestManualEditsAreUndone(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	service, config := kindNamed("Service"), kindNamed("ConfigMap")
 	withoutLabels := func(object *unstructured.Unstructured) { object.SetLabels(nil) }
 	cases := map[string]struct {
@@ -62,7 +63,7 @@ func TestManualEditsAreUndone(t *testing.T) {
 
 // While a Pod runs, the ConfigMap has the configuration that its server was started with.
 func TestDeletedConfigMapIsRestored(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image159)
 	w.apply(chromaOf("demo", image158, func(c *chroma.Chroma) { c.Spec.Config = &chroma.Config{MaxPayloadSizeBytes: new(int64(1))} }))
 	w.settle()

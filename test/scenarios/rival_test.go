@@ -9,6 +9,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -27,7 +28,7 @@ func (r *run) rivalSays() string {
 }
 
 func TestTwoChromasWithOneName(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	conflict := "False " + string(finding.NameConflict)
 	t.Run("NamespacedFirst", func(t *testing.T) {
 		r := newRun(t, 1, realFunction)
@@ -64,7 +65,7 @@ func TestTwoChromasWithOneName(t *testing.T) {
 }
 
 func TestPVCOfOtherChromaIsNotAdopted(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	r := newRun(t, 1, realFunction)
 	r.rival(image159, chroma.PVCDelete)
 	pvc := r.pvc("demo").GetUID()

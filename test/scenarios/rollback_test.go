@@ -15,12 +15,13 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestErasedVersionsKeepManualEdit: the agent's report is from before the edit, so it cannot replace the erased versions.
 func TestErasedVersionsKeepManualEdit(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for name, statusIsBehind := range map[string]bool{"StatusIsCurrent": false, "StatusIsBehind": true} {
 		t.Run(name, func(t *testing.T) {
 			w := ready(t, image141)
@@ -50,7 +51,7 @@ func TestErasedVersionsKeepManualEdit(t *testing.T) {
 
 // TestRollbackOpensOnlyAllowedImages, with the agent and without it.
 func TestRollbackOpensOnlyAllowedImages(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	const mistyped, image157 = chromas + ":1.5.90", chromas + ":1.5.7"
 	type step func(*world)
 	ask := func(image string) step { return func(w *world) { w.apply(chromaOf("demo", image, withMemory("1Gi"))) } }

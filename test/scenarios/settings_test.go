@@ -18,6 +18,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -68,7 +69,7 @@ func (w *world) wantPod(same *corev1.Pod) {
 }
 
 func TestMetadataRestartsNothing(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for name, tc := range map[string]struct {
 		config func(*simulator.Config)
 		image  string
@@ -115,7 +116,7 @@ func (w *world) forbidTeam(kind, team string) {
 }
 
 func TestRefusedMetadataStopsNothing(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for name, kind := range map[string]string{"Pod": "Pod", "PVC": "PersistentVolumeClaim"} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, nil)
@@ -149,7 +150,7 @@ func TestRefusedMetadataStopsNothing(t *testing.T) {
 
 // TestMetadataKeepsLastReadySpec running, because a new try of the refused spec would restart the server.
 func TestMetadataKeepsLastReadySpec(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image159)
 	w.Faults.Admit(func(r *store.Request) error {
 		if r.Key.GVK == kindPod && r.Verb != store.VerbDelete && store.At[any](r.Object, "spec", "imagePullSecrets") != nil {
@@ -172,7 +173,7 @@ func withPullSecret(c *chroma.Chroma) {
 }
 
 func TestPullSecretBringsAgentBack(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := newWorld(t, nil)
 	w.SetImageFault(agentImage, simulator.ImageFault{Pull: true})
 	w.apply(chromaOf("demo", image159, nil))
@@ -188,7 +189,7 @@ func TestPullSecretBringsAgentBack(t *testing.T) {
 }
 
 func TestMissingServiceAccountStopsNothing(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image159)
 	pod := w.pod("demo")
 	w.addSecret("demo-backup")
@@ -211,7 +212,7 @@ func TestMissingServiceAccountStopsNothing(t *testing.T) {
 
 // TestLateServiceAccountCostsNoAgent: a GitOps tool can create the Chroma first.
 func TestLateServiceAccountCostsNoAgent(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := newWorld(t, nil)
 	w.apply(chromaOf("demo", image159, func(c *chroma.Chroma) { c.Spec.ServiceAccountName = "chroma" }))
 	w.Advance(3 * time.Minute)
@@ -222,7 +223,7 @@ func TestLateServiceAccountCostsNoAgent(t *testing.T) {
 }
 
 func TestIdentityEndsWithRestore(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	identity := &chroma.PodMetadata{Metadata: metadataOf("backups")}
 	for name, tc := range map[string]struct {
 		change func(*chroma.ChromaSpec)
@@ -273,7 +274,7 @@ func TestIdentityEndsWithRestore(t *testing.T) {
 
 // TestSidecarBlocksNoBackup: the Job of a Pod with a classic sidecar never ends.
 func TestSidecarBlocksNoBackup(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := newWorld(t, nil)
 	w.addSecret("demo-backup")
 	w.apply(chromaOf("demo", image159, withBackup))
@@ -320,7 +321,7 @@ func TestSidecarBlocksNoBackup(t *testing.T) {
 }
 
 func TestEnlargedPVCIsFine(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image159)
 	w.must(w.Edit(kindPVC, namespace, "demo-1", "autoresizer", func(pvc *unstructured.Unstructured) {
 		w.must(unstructured.SetNestedField(pvc.Object, "30Gi", "spec", "resources", "requests", "storage"))
@@ -339,7 +340,7 @@ func TestEnlargedPVCIsFine(t *testing.T) {
 }
 
 func TestServerListensOnFamilyOfService(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for name, tc := range map[string]struct {
 		reason        string
 		families      []any

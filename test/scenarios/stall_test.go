@@ -10,6 +10,7 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -44,7 +45,7 @@ func (w *world) wantRepaired(pods int) {
 }
 
 func TestStalledServerRestartsOnce(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for name, tc := range map[string]struct {
 		image  string
 		change func(*chroma.Chroma)
@@ -107,7 +108,7 @@ func TestStalledServerStaysWithoutRequest(t *testing.T) {
 }
 
 func TestStalledServerStaysIfRestartCannotHelp(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for name, tc := range map[string]struct {
 		hinder, correct func(*world)
 		message         string
@@ -139,7 +140,7 @@ func TestStalledServerStaysIfRestartCannotHelp(t *testing.T) {
 
 // TestEarlierStallRestartsNoPod: a prepare that fails can repeat the status that the last Pod left on the volume.
 func TestEarlierStallRestartsNoPod(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image159)
 	w.Agent = func(types.UID, []string) (int32, string) { return 0, `{"state":"ServerStalled","restart":true}` }
 	w.did(w.stall(true))

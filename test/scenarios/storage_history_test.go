@@ -11,6 +11,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -24,7 +25,7 @@ func withHistory(history time.Duration, more ...func(*chroma.Chroma)) func(*chro
 }
 
 func TestHistoryReachesAgent(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := ready(t, image159)
 	before, last := len(w.changes), w.chroma("demo").Status.LastReadySpec
 	w.apply(chromaOf("demo", image159, withHistory(chroma.DefaultHistory)))
@@ -43,7 +44,7 @@ func TestHistoryReachesAgent(t *testing.T) {
 }
 
 func TestHistoryWarningsHarmNothing(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	w := ready(t, image159)
 	pod := w.pod("demo").GetUID()
 	w.apply(chromaOf("demo", image159, withHistory(chroma.DefaultHistory, func(c *chroma.Chroma) { c.Spec.Storage.KeepLog = new(false) })))
@@ -67,7 +68,7 @@ func TestHistoryWarningsHarmNothing(t *testing.T) {
 }
 
 func TestRestoreMessageOutlivesPod(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	w := ready(t, image159)
 	w.BackUp(w.pvc("demo").GetUID(), "demo")
 	w.apply(chromaOf("copy", image159, func(c *chroma.Chroma) {

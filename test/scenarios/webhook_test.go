@@ -10,6 +10,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -39,7 +40,7 @@ func (w *world) podsCreated() int {
 
 // If a webhook changes the image, the function checks the repository of the wanted image, and the version of the admitted image.
 func TestAllowListChecksWantedImage(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := newWorld(t, nil)
 	w.SetImageWebhook(mirrored, false)
 	w.apply(chromaOf("demo", image158, nil))
@@ -65,7 +66,7 @@ func TestAllowListChecksWantedImage(t *testing.T) {
 
 // The recovery image is the image that the user wanted, not the image that a webhook made of it.
 func TestRecoveryImageIsWantedImage(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := newWorld(t, nil)
 	w.SetImageWebhook(mirrored, false)
 	w.apply(chromaOf("demo", image159, nil))
@@ -80,7 +81,7 @@ func TestRecoveryImageIsWantedImage(t *testing.T) {
 }
 
 func TestWebhookOnCreateKeepsPod(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for name, rewrite := range map[string]func(string) string{"Mirror": mirrored, "Digest": pinned("a")} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, nil)
@@ -100,7 +101,7 @@ func TestWebhookOnCreateKeepsPod(t *testing.T) {
 
 // A webhook can also change the image of an existing Pod. The function records it, and the Pod stays.
 func TestWebhookOnUpdateIsRecorded(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := newWorld(t, nil)
 	w.SetImageWebhook(pinned("a"), false)
 	w.apply(chromaOf("demo", image159, nil))

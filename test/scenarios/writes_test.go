@@ -10,6 +10,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -41,7 +42,7 @@ func TestOldConditionsDoNotReturn(t *testing.T) {
 // Crossplane's circuit breaker has 100 tokens and gets one a second. Each update of a composite resource or of its resources
 // costs two. For a new Pod, Crossplane and the kubelet cause 40 events, whatever the function answers.
 func TestChangesTakeEffectWithinOneSecond(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	podStops := func(w *world) bool { return w.pod("demo") == nil || w.pod("demo").GetDeletionTimestamp() != nil }
 	changes := []struct {
 		name      string

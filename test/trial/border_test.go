@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/function-chroma/function-chroma/internal/compatibility"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -23,7 +24,7 @@ func require(t *testing.T, version string) Release {
 // TestBorders tries a server of each data format on data of each other one, and shows that the tables could not say
 // anything else without being caught.
 func TestBorders(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	// The newest server of A1, B and C. npm has none of A2.
 	versions := []string{"1.1.1", "1.4.1", "1.5.9"}
 	passages := map[string][2]string{}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -20,7 +21,7 @@ import (
 // read the settings of collections where they are now. There is no server of 1.2.2, so one of 1.1.1 takes its place, on
 // data that no longer says what migrations it had.
 func TestSilentDamage(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	data, err := Write(t.Context(), require(t, "1.5.9"), t.TempDir())
 	if err != nil {
 		t.Fatal(err)
@@ -55,7 +56,7 @@ func TestSilentDamage(t *testing.T) {
 // TestRefusedWritesHappenLater shows that a write that an older server refuses on data of a newer one is not undone: it is
 // in the log, and the newer server applies it.
 func TestRefusedWritesHappenLater(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	newer, older := require(t, "1.5.9"), require(t, "1.4.1")
 	data, err := Write(t.Context(), newer, t.TempDir())
 	if err != nil {

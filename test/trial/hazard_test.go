@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -90,7 +91,7 @@ func wantStatus(t *testing.T, want int, err error, what string) {
 // fails the write, and keeps answering its probes. About one time in thirty they fit its memory all the same, so more of
 // them are written until it fails.
 func TestNoTemporaryFolder(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	requireMounts(t)
 	program := server.Require(t, newest)
 
@@ -131,7 +132,7 @@ func TestReadOnlyVolume(t *testing.T) {
 
 // TestFullVolume shows that probes do not notice a full volume.
 func TestFullVolume(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	requireMounts(t)
 	running := server.Start(t, server.Require(t, newest), server.Options{
 		Volume: t.TempDir(), Mounts: `mount -t tmpfs -o size=3m tmpfs "$1"`,
@@ -165,7 +166,7 @@ func TestServiceLink(t *testing.T) {
 // index of its own that it writes over the other's, each time that 1,000 records have come together. All records stay
 // counted, and no request fails.
 func TestTwoServers(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	program := server.Require(t, newest)
 	folder, collection := filled(t, program)
 	servers := []*server.Server{

@@ -8,13 +8,14 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/internal/compatibility"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestServersOfPyPI repeats some rows of the tables with VecturaDB and with Chroma 1.2.
 func TestServersOfPyPI(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.All)
 	t.Parallel()
 	const first = "1.0.0-preview.1"
 	cases := map[string]struct {
@@ -71,7 +72,7 @@ func TestProbesFindTheColumnsOfAFormat(t *testing.T) {
 	for _, number := range []string{"1.5.9", server.VecturaDB} {
 		t.Run(number, func(t *testing.T) {
 			t.Parallel()
-			skip.Slow(t)
+			skip.Below(t, level.All)
 			release := require(t, number)
 			data, err := Write(t.Context(), release, t.TempDir())
 			if err != nil {

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -19,7 +20,7 @@ import (
 // TestTermWithOpenRequest shows why a full grace period is a normal case: Chroma 1.0.21 and later wait on SIGTERM for
 // requests that have begun, however slow the client is.
 func TestTermWithOpenRequest(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	folder, collection := filled(t, server.Require(t, newest))
 	running := server.Start(t, server.Require(t, newest), server.Options{Volume: folder})
 	const body = `{"ids": ["slow"], "embeddings": [[1, 0, 0, 0, 0, 0, 0, 0]]}`

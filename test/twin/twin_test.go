@@ -14,6 +14,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/internal/retry"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 	"github.com/function-chroma/function-chroma/test/support/traffic"
@@ -51,7 +52,7 @@ func number(t *testing.T, variable, otherwise string) uint64 {
 
 // TestTwin reads TWIN_SEED and TWIN_ROUNDS. From 80 rounds on, one application leaves more connections open than a gateway accepts.
 func TestTwin(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	server.Require(t, version)
 	plan, agent := traffic.Plan{Seed: number(t, "TWIN_SEED", "1"), Rounds: int(number(t, "TWIN_ROUNDS", "80"))}, buildAgent(t)
 	first := start(t, agent, parts{})

@@ -10,8 +10,10 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/prepare"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestStalledServerIsRepaired(t *testing.T) {
@@ -48,6 +50,7 @@ func TestStalledServerIsRepaired(t *testing.T) {
 			}
 			product := "chroma"
 			if server.IsVecturaDB(tc.version) {
+				skip.Below(t, level.Merge)
 				product = "vecturadb"
 			}
 			options := prepare.Options{KeepLog: true}

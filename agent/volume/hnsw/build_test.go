@@ -15,6 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/sample"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -35,7 +36,7 @@ func recordsOf(vectors [][]float32) func(add func(string, []byte) error) error {
 }
 
 func TestBuild(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	many := make([][]float32, 3000)
 	next := sample.Embeddings(20)
 	for i := range many {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/sample"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -29,7 +30,7 @@ func TestAnyValuesAreReachable(t *testing.T) {
 			for _, tc := range []struct{ records, dimension, m int }{{1, 1, 16}, {2, 2, 2}, {200, 4, 2}, {200, 5, 16}} {
 				t.Run(fmt.Sprint(name, "-", space, "-", tc), func(t *testing.T) {
 					if name != "mixed" {
-						skip.Variant(t)
+						skip.Below(t, level.Merge)
 					}
 					random, vectors := rand.New(rand.NewPCG(7, 8)), make([][]float32, tc.records)
 					for i := range vectors {

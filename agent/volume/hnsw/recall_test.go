@@ -17,6 +17,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/sample"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -156,7 +157,7 @@ func remains() map[string]func(text []byte) []byte {
 
 // TestRecallMatchesChroma lets the server search its own index, and then ours for the same records.
 func TestRecallMatchesChroma(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for version, all := range trials() {
 		t.Run(version, func(t *testing.T) {
 			chroma := newJudge(t, version)
@@ -219,7 +220,7 @@ func unreachableIn(t *testing.T, folder string, dimension int) int {
 
 // TestCosineKeepsVectors: the server returns the original vector. If no float32 holds its length, the server returns what it did before.
 func TestCosineKeepsVectors(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	cases := []struct {
 		name     string
 		vector   []float32

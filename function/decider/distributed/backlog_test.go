@@ -9,11 +9,12 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/decider/distributed"
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestBacklogFollowsMemory(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	c := running(t, "93652ec")
 	c.Settings.Agent.Image = "agent:1"
 	spec := c.XR.Object["spec"].(map[string]any)

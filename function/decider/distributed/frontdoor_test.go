@@ -15,6 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/decider/distributed/chart"
 	"github.com/function-chroma/function-chroma/function/feature/gateway"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -45,7 +46,7 @@ func (c *cluster) converge() (restarted []string) {
 }
 
 func TestWhatChangesRestart(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	all := []string{
 		chart.SysDB, chart.LogService, chart.QueryService, chart.CompactionService, chart.GarbageCollector, chart.WorkQueue, chart.FnConsumer,
 		chart.Frontend,
@@ -115,7 +116,7 @@ func TestWhatChangesRestart(t *testing.T) {
 }
 
 func TestClientsFollowGateway(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	c := running(t, "93652ec")
 	c.Settings.Agent.Image = "agent:1"
 	spec := c.XR.Object["spec"].(map[string]any)

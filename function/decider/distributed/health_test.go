@@ -11,13 +11,14 @@ import (
 	"github.com/function-chroma/function-chroma/function/decider/distributed"
 	"github.com/function-chroma/function-chroma/function/decider/distributed/chart"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 const collectionID = "fb053487-7ba2-4a33-81c5-3339d662fd6e"
 
 func TestReadyFollowsChecks(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	away := finding.Finding{Reason: finding.Unreachable}
 	denied := finding.New(finding.HostNotAllowed, finding.Facts{"why": "a setting denies it"})
 	postgresAway := func(c *cluster) { c.checks.Postgres = away }
@@ -72,7 +73,7 @@ func TestReadyFollowsChecks(t *testing.T) {
 
 // TestCompactorsOfEarlierRelease: they keep running until the user restarts them, as the condition says.
 func TestCompactorsOfEarlierRelease(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	c := running(t, "93652ec")
 	compactor := c.Resource(workloadRole(chart.CompactionService))
 	pod, _, _ := unstructured.NestedFieldNoCopy(compactor.Object, "spec", "template", "spec", "containers")

@@ -11,11 +11,12 @@ import (
 
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestSingleNodeFieldsOnlyWarn(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	for fields, want := range map[string]string{
 		"{imagePullPolicy: IfNotPresent, pvcDeletionPolicy: Retain, image: ''}":              "",
 		"{resources: {limits: {memory: 4Gi}}}":                                               "spec.resources",

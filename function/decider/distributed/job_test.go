@@ -12,6 +12,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/decider/distributed"
 	"github.com/function-chroma/function-chroma/function/decider/distributed/chart"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/model"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -29,7 +30,7 @@ func url(c *cluster) string {
 }
 
 func TestCompletedJobIsKept(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	postgres := func(field string, value any) func(*cluster) {
 		return func(c *cluster) { c.spec()["postgres"].(map[string]any)[field] = value }
 	}

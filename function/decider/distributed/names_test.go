@@ -10,6 +10,7 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/decider/distributed/chart"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -132,7 +133,7 @@ func TestExistingMemberListIsNotEmptied(t *testing.T) {
 
 // While it is being deleted, the function leaves it out.
 func TestDeletedObjectIsCreatedAgain(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	for _, role := range []string{workloadRole(chart.QueryService), "service-sysdb", "memberlist-query-service-memberlist", "serviceaccount-sysdb-serviceaccount"} {
 		t.Run(role, func(t *testing.T) {
 			c := running(t, "52ce844")

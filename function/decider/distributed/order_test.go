@@ -15,6 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/decider/distributed"
 	"github.com/function-chroma/function-chroma/function/decider/distributed/chart"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -301,7 +302,7 @@ func TestOpenCircuitBreakerShortensTTL(t *testing.T) {
 
 // Other components do not find them.
 func TestReadyPodsAreInMemberList(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	t.Run("Update", func(t *testing.T) {
 		c := running(t, "52ce844")
 		c.spec()["logService"] = map[string]any{"resources": map[string]any{"limits": map[string]any{"memory": "2Gi"}}}
@@ -365,7 +366,7 @@ func (c *cluster) unlist(list string) {
 }
 
 func TestImagesPinnedByWebhookGetReady(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	c := newCluster(t, "93652ec")
 	c.Admit = func(object *unstructured.Unstructured) {
 		path := []string{"spec", "template", "spec", "containers"}

@@ -14,6 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/decider/distributed/chart"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 	"github.com/function-chroma/function-chroma/test/support/wire"
 )
@@ -43,7 +44,7 @@ func (c *cluster) ready(role string) bool {
 // Random changes, slow workloads, failing checks and interrupted reconciliations never break the order of the tiers,
 // and delete nothing that runs.
 func TestTiersKeepTheirOrder(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	rapid.Check(t, func(rt *rapid.T) {
 		c := newCluster(t, rapid.SampledFrom([]string{"93652ec", "52ce844"}).Draw(rt, "version"))
 		seen := map[string]bool{}

@@ -12,6 +12,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/decider/distributed"
 	"github.com/function-chroma/function-chroma/function/decider/distributed/chart"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -39,7 +40,7 @@ func TestOrphanedJobIsAdoptedUnchanged(t *testing.T) {
 }
 
 func TestUpdateWithForeignConfigMapKey(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	c := running(t, "93652ec")
 	c.spec()["version"] = "52ce844"
 	for range 20 {

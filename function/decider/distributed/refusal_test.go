@@ -7,12 +7,13 @@ import (
 
 	"github.com/function-chroma/function-chroma/function/decider/distributed/chart"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // Crossplane ends such a reconciliation before it writes the status.
 func TestRefusedWriteWaitsForItsRetry(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	c := newCluster(t, "52ce844")
 	role := workloadRole(chart.SysDB)
 	for range 4 { // ServiceAccount, Roles, RoleBindings, Job.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/function/decider/distributed/chart"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 	"github.com/function-chroma/function-chroma/test/support/wire"
 )
@@ -122,7 +123,7 @@ func TestWorkQueueRestartsOnlyWithStorage(t *testing.T) {
 }
 
 func TestSysdbRestartsOncePerIncident(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	c := running(t, "52ce844")
 	role := workloadRole(chart.SysDB)
 	generation := c.Resource(role).GetGeneration()
@@ -281,7 +282,7 @@ func (c *cluster) forbidden(role string) bool {
 
 // Meanwhile at least each second reconciliation writes the status.
 func TestRefusedRestartIsTriedAgain(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	cases := map[string]struct {
 		component string
 		fail      func(*cluster)
@@ -366,7 +367,7 @@ func TestMemberListOfOtherVersion(t *testing.T) {
 }
 
 func TestFailedRestartNamesPodAndCommand(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	c := running(t, "52ce844")
 	role := workloadRole(chart.WorkQueue)
 	restart := func() {
@@ -436,7 +437,7 @@ func (c *cluster) loseSysDB() {
 }
 
 func TestCompactorsRestartWhenTheyCanStartAgain(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	for away, restarts := range map[time.Duration]int{time.Minute: 1, 20 * time.Minute: 0} {
 		c := running(t, "52ce844")
 		c.spec()["compactionService"] = map[string]any{"replicas": float64(3)}

@@ -18,6 +18,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/settings"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -124,7 +125,7 @@ func (s *simulated) ready(name string) string {
 }
 
 func TestSystemOnRealServerSideApply(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	s := simulate(t)
 	s.create("demo", "93652ec")
 	s.settle()
@@ -181,7 +182,7 @@ func TestSystemOnRealServerSideApply(t *testing.T) {
 }
 
 func TestTwoChromasWithOneNamespace(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	s := simulate(t)
 	s.create("one", "52ce844")
 	s.create("two", "52ce844")

@@ -10,12 +10,13 @@ import (
 
 	"github.com/function-chroma/function-chroma/function/decider/distributed/chart"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestMigratedAndMembersReady follows both conditions from the creation to the ready system.
 func TestMigratedAndMembersReady(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	c := newCluster(t, "52ce844")
 	got := map[finding.ConditionType][]finding.Reason{}
 	for i := range 20 {

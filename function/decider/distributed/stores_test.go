@@ -11,6 +11,7 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/decider/distributed"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -19,7 +20,7 @@ func withoutKeys(c *cluster) {
 }
 
 func TestConditionsNameTheCause(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	type steps = []func(*cluster)
 	healthy := func(c *cluster) { c.checks.Catalog = &distributed.Catalog{} }
 	stalled := func(c *cluster) {
@@ -65,7 +66,7 @@ func TestConditionsNameTheCause(t *testing.T) {
 }
 
 func TestRenewedAuthorityRestartsComponents(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	server := httptest.NewTLSServer(nil)
 	server.Close()
 	authority := string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}))

@@ -12,11 +12,12 @@ import (
 
 	"github.com/function-chroma/function-chroma/function/decider/distributed/chart"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestServerReadyExplainsPod(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	ended := func(code int64, because, message string) map[string]any {
 		return map[string]any{"containerStatuses": []any{map[string]any{"name": "query-service", "lastState": map[string]any{
 			"terminated": map[string]any{"exitCode": code, "reason": because, "message": message},

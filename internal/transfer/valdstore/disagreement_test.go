@@ -12,6 +12,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/transfer"
 	"github.com/function-chroma/function-chroma/internal/valdclient"
 	"github.com/function-chroma/function-chroma/test/e2e/vald/standin"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -69,7 +70,7 @@ func TestSlowWriteIsNoDisagreement(t *testing.T) {
 }
 
 func TestDisagreementUnderWrites(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	t.Parallel()
 	v := newVald(t, 3, 2, plain)
 	v.insert(v.agents[0], transfer.Record{ID: "alone", Vector: []float32{1, 2, 3}})

@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/internal/transfer"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -86,7 +87,7 @@ func TestReaderSearch(t *testing.T) {
 var far = transfer.Record{ID: "a", Vector: []float32{3e38, 3e38, 3e38}}
 
 func TestWriterFindsIDsAmongEqualVectors(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	t.Parallel()
 	v, all := newVald(t, 3, 2, plain), vectors(400)
 	writer, query := v.writer(v.store()), transfer.Query{Vector: []float32{0, 0, 0}, Limit: 10, Among: []string{"absent"}}
@@ -171,7 +172,7 @@ func (v *vald) agreesWith(source *vald) (out agreement) {
 }
 
 func TestDistancesAgreeAcrossObjectTypes(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	t.Parallel()
 	all := []string{"float", "float16", "uint8"}
 	for distance, objects := range map[string][]string{
@@ -217,7 +218,7 @@ func TestSearchesTellHyperbolicDistancesApart(t *testing.T) {
 }
 
 func TestOnlyTheSameDistanceIsCompared(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	t.Parallel()
 	valds := map[string]*vald{}
 	for _, types := range []string{

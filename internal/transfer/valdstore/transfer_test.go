@@ -8,6 +8,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/transfer"
 	"github.com/function-chroma/function-chroma/test/e2e/vald/standin"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -21,7 +22,7 @@ func (v *vald) copyTo(target *vald) transfer.Report {
 }
 
 func TestTransferFromFourAgentsToTwo(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	t.Parallel()
 	from, to, all := newVald(t, 4, 2, plain), newVald(t, 2, 2, plain), vectors(200)
 	for i, record := range all {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -23,7 +24,7 @@ func TestAllowAtTerminal(t *testing.T) {
 }
 
 func TestAllowVersionAtTerminal(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	fixture.Question{State: "distributed-downgrade", Args: []string{"allow", "downgrade", "demo"}, Text: "on the database of chroma default/demo?"}.Test(t, map[string]fixture.Reply{
 		"Yes": {Reason: "The user answers yes.", Answer: "y", Want: "chroma default/demo changed", Writes: 1},
 		"Other": {Reason: "The version changed after the question, so nothing is allowed.", Meanwhile: func(s *fixture.Server) {

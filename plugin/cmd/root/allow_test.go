@@ -8,11 +8,12 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestAllow(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	args := func(more ...string) []string { return append([]string{"allow"}, more...) }
 	cases := map[string]fixture.Change{
 		"Downgrade": {
@@ -75,7 +76,7 @@ func TestAllow(t *testing.T) {
 }
 
 func TestAllowUntestedUpgrade(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	args := func(more ...string) []string { return append([]string{"allow", "untested-upgrade", "demo"}, more...) }
 	const blocked, preview = "blocked-upgrade-not-known", "ghcr.io/vecturadb/vecturadb:1.0.0-preview.10"
 	backup := args("--image", preview, "--backup", "--yes")

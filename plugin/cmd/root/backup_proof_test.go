@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -63,7 +64,7 @@ func TestCommandsShowTheProof(t *testing.T) {
 }
 
 func TestWaitSaysWhyBackupCannotStart(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	const (
 		job   = "demo-backup-1767229200"
 		pod   = `{apiVersion: v1, kind: Pod, metadata: {namespace: default, name: one, labels: {batch.kubernetes.io/job-name: ` + job + `}}, status: `

@@ -15,13 +15,14 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestDeepCheckFindsDamagedIndex(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	program, folder := server.Require(t, "1.5.9"), t.TempDir()
 	running := server.Start(t, program, server.Options{Volume: folder})
 	for _, name := range []string{"documents", "images"} {
@@ -51,7 +52,7 @@ func TestDeepCheckFindsDamagedIndex(t *testing.T) {
 
 // A single node returns the same values as a frontend.
 func TestDeepCheckNamesWronglyFilteredKeys(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	running := server.Start(t, server.Require(t, "1.5.9"), server.Options{Volume: t.TempDir()})
 	chroma := client.New(running.URL)
 	path := "/tenants/default_tenant/databases/default_database/collections/" + fill(t, chroma, "shop") + "/update"

@@ -6,6 +6,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -24,7 +25,7 @@ func TestCheckFailsDuringNodeLost(t *testing.T) {
 }
 
 func TestCheckAdvisesNoLogOnLostNode(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	const (
 		marked  = `[{type: Ready, status: "False"}, {type: ContainersReady, status: "True"}]`
 		unready = `[{type: Ready, status: "False", reason: ContainersNotReady}]`

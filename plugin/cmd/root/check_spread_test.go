@@ -15,6 +15,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -102,7 +103,7 @@ func TestCheckFindsGatheredReplicas(t *testing.T) {
 }
 
 func TestCheckMovesOnlyPodsThatCanMove(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	const warns = "warning pod -n crossplane-system y"
 	taint := func(key string) func(*fixture.Server) {
 		return withField("Node", "b", []any{map[string]any{"key": key, "effect": "NoSchedule"}}, "spec", "taints")

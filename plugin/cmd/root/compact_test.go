@@ -14,6 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -121,7 +122,7 @@ func TestCompact(t *testing.T) {
 }
 
 func TestCompactWaitsForItsResult(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	result := func(state chroma.CompactState, key string, value any) func(*fixture.Server) {
 		return compacted(map[string]any{"request": requestNow, "state": string(state), "freed": int64(5e8), key: value})
 	}

@@ -5,11 +5,12 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestCopyAsksBeforeLosses(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	both := newShelf(t)
 	before, after := map[string]string{"a": "edited", "b": "edited", "z": "added"}, map[string]string{"a": "Emma", "b": "Ulysses"}
 	both.put(t, "source", after)

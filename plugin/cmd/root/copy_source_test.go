@@ -13,6 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/test/support/dataset"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -37,7 +38,7 @@ func clusterWith(t *testing.T, source shelf) *fixture.Server {
 }
 
 func TestCopyKnowsTenants(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	from, to, data := newShelf(t), newShelf(t), dataset.Generate(1, 10, dataset.Abilities{})
 	if err := data.Load(t.Context(), from.Client); err != nil {
 		t.Fatal(err)
@@ -71,7 +72,7 @@ func reportDamage(server *fixture.Server, reason string, collections ...string) 
 }
 
 func TestCopyOfDamagedSourceOnlyAdds(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	from, to := newShelf(t), newShelf(t)
 	source := map[string]string{"a": "Emma", "b": "Dune"}
 	from.put(t, "books", source)
@@ -96,7 +97,7 @@ func TestCopyOfDamagedSourceOnlyAdds(t *testing.T) {
 }
 
 func TestCopyAsksAboutLengths(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	from, to := newShelf(t), newShelf(t)
 	for side, records := range map[shelf]map[string]dataset.Record{
 		from: {"longer": {Vector: []float32{6, 8}}, "turned": {Vector: []float32{8, 6}}, "text": {Vector: []float32{3, 4}, Document: new("a")}},
@@ -112,7 +113,7 @@ func TestCopyAsksAboutLengths(t *testing.T) {
 }
 
 func TestCopyWarnsBeforeIndexesAreLoaded(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	from, to, data := newShelf(t), newShelf(t), dataset.Data{}
 	for i := range 60 {
 		data[dataset.Default(fmt.Sprint("user-", i))] = dataset.Collection{Space: "l2"}

@@ -27,6 +27,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/cmd/root"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
 	"github.com/function-chroma/function-chroma/test/support/golden"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -132,7 +133,7 @@ func TestCopy(t *testing.T) {
 	each := func(name string, test func(t *testing.T, name string)) {
 		t.Run(name, func(t *testing.T) {
 			if name != "Story" {
-				skip.Slow(t)
+				skip.Below(t, level.Merge)
 			}
 			from.put(t, name, original)
 			test(t, name)

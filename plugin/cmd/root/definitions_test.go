@@ -20,6 +20,7 @@ import (
 	manifests "github.com/function-chroma/function-chroma/package/cluster"
 	"github.com/function-chroma/function-chroma/test/support/fakeapi"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -70,7 +71,7 @@ func tooExpensive(plural string) fixture.Fault {
 func flattened(got fixture.Result) string { return strings.Join(strings.Fields(got.Out+got.Err), " ") }
 
 func TestInstallShowsRefusedDefinition(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	const refusal = "the API server refuses the CRD chromas.chroma.chromadotnet.org: spec.a: Forbidden: estimated rule cost exceeds budget; " +
 		"spec.b: Forbidden: estimated rule cost exceeds budget; and 1 more. Install another version"
 	const timeout, ready = "timed out waiting for the definition chromas.chroma.chromadotnet.org", "is ready"

@@ -13,6 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -55,7 +56,7 @@ func TestExplain(t *testing.T) {
 
 // A distributed Chroma has a version instead of an image.
 func TestFixesMatchMode(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	for state, single := range map[string]bool{"crash-loop": true, "distributed-sysdb": false} {
 		objects := fixture.Load(t, state)
 		for _, object := range objects {
@@ -98,7 +99,7 @@ func TestSharedReasonIsExplainedOnce(t *testing.T) {
 
 // TestVorExplainsCause: the conditions of a ValdOperatorRelease always have the reason Failed.
 func TestVorExplainsCause(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	cases := map[string][]string{
 		"vald-conflict":           {"NameConflict", "kubectl get valdrelease/default-blue -n default -o yaml"},
 		"vald-not-deployed":       {"ReleaseFailed", "ValdRelease default-blue", "kubectl get valdrelease default-blue -n default -o yaml"},

@@ -8,11 +8,12 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestCommandsEndInTime(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	faults := map[string]struct {
 		reason string
 		fault  fixture.Fault

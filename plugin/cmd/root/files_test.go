@@ -9,12 +9,13 @@ import (
 	"github.com/function-chroma/function-chroma/function/shared/workload"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestFilesOfUsers: test/apiserver compares the same files with kubectl and a real API server.
 func TestFilesOfUsers(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	const (
 		folder = "testdata/files/"
 		quotes = ". Put the value in quotes."

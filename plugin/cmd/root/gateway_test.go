@@ -15,6 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/exit"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -44,7 +45,7 @@ func gatewayPods(t *testing.T) (names []string) {
 }
 
 func TestCommandsSayWhetherRequestsWait(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	const waits = "Requests wait in the gateway during the restart, for up to 60s."
 	compact := []string{"compact", "demo", "--dry-run", "client"}
 	large := func(s *fixture.Server) { s.Agent.VectorSize = 4 << 30 }
@@ -84,7 +85,7 @@ func TestCommandsSayWhetherRequestsWait(t *testing.T) {
 }
 
 func TestPlanComparesDowntimeWithHoldTimeout(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	for state, want := range map[string]v1.ClientOutcome{"ready": v1.ClientsFail, "gateway": v1.ClientsWait, "gateway-impatient": v1.ClientsTimeOut} {
 		got, plan := fixture.Run(t, fixture.Serve(t, fixture.Load(t, state)...), "", "upgrade", "plan", "demo", "--image", "1.5.10", "-n", "default", "-o", "json"), v1.UpgradePlan{}
 		if err := json.Unmarshal([]byte(got.Out), &plan); err != nil || plan.Clients == nil || plan.Clients.Outcome != want {

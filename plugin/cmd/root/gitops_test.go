@@ -13,12 +13,13 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // Crossplane labels all objects with the name of the outermost composite.
 func TestComposedChromaShowsItsObjects(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	const label = "crossplane.io/composite"
 	status := func(composite string) string {
 		objects := fixture.Load(t, "distributed-ready")
@@ -36,7 +37,7 @@ func TestComposedChromaShowsItsObjects(t *testing.T) {
 }
 
 func TestConflictComesBeforeAnyWrite(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	for line, tc := range map[string]struct{ state, annotation string }{
 		"restore latest --into demo --replace": {"backup", chroma.AnnotationRestore},
 		"restore --cancel --into demo":         {"backup", chroma.AnnotationRestore},

@@ -12,6 +12,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/history"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -116,7 +117,7 @@ func TestLintWarnsOfTokensWithoutAccess(t *testing.T) {
 }
 
 func TestLintChecksLimitedTokens(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	const protected = "spec: {storage: {size: 1Gi}, access: {tokensSecret: {name: demo-tokens}%s}}\n---\napiVersion: v1\nkind: Secret\nmetadata: {name: %s}\n%s\n"
 	cases := map[string]struct {
 		access, secret, data string

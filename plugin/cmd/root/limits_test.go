@@ -13,6 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -37,7 +38,7 @@ func unwrapped(got fixture.Result) string {
 }
 
 func TestUpgradeRefusesSettingsOutsideLimits(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	const refusal = "Collection docs has sync_threshold 10000: set it to a value from 2 to 4096"
 	listing := func(threshold string) fixture.Fault {
 		return serverAnswers(map[string]string{
@@ -80,7 +81,7 @@ func TestUpgradeRefusesSettingsOutsideLimits(t *testing.T) {
 }
 
 func TestRestartTriesRefusedImageAgain(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	for _, state := range []string{"blocked-settings", "blocked-sparse-writes"} {
 		server := fixture.Serve(t, fixture.Load(t, state)...)
 		if got := fixture.Run(t, server, "", "restart", "demo", "-n", "default", "--yes"); got.Code != exit.Fine || len(server.Changes()) != 1 {
@@ -116,7 +117,7 @@ func TestUnknownFormatShowsNoFigures(t *testing.T) {
 }
 
 func TestUnknownFormatNamesPromises(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	const promises = "to a second, erasure, the guard against inherited data and the protection against power failures may end"
 	const backup, backups = `, backup: {schedule: "0 3 * * *", repositorySecret: {name: backups}}`, "backups read the records through the API"
 	cases := map[string]struct {

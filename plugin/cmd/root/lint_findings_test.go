@@ -12,6 +12,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/exit"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -172,7 +173,7 @@ func TestSettingsOfInstallation(t *testing.T) {
 }
 
 func TestFolderOfExamplesIsValid(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	if got := fixture.Run(t, nil, "", "lint", "-R", "../../../examples"); got.Code != exit.Fine || !strings.Contains(got.Out, "dashboard.json: PartIgnored: skipped") {
 		t.Errorf("want only warnings, got:\n%s", got)
 	}

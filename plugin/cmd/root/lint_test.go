@@ -7,6 +7,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -92,7 +93,7 @@ func TestExamplesAreValid(t *testing.T) {
 
 // TestSettingsOfExamplesAreValid: the examples with several clusters name this Composition.
 func TestSettingsOfExamplesAreValid(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	for _, example := range []string{"vald-clusters.yaml", "vald-blue-green.yaml"} {
 		got := fixture.Run(t, nil, "", "lint", "-f", "../../../examples/"+example, "--composition", "../../../examples/settings/vald-delivery.yaml")
 		if got.Code != exit.Fine || strings.Contains(got.Out, "warning") {

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/permission"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -35,7 +36,7 @@ func alternatives() map[string]string {
 
 // TestOptionalPermissionsAreOptional takes away, one after the other, each that a command makes use of.
 func TestOptionalPermissionsAreOptional(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	unused := alternatives()
 	for name, tc := range invocations() {
 		if tc.Command == "install" {

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/permission"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -86,7 +87,7 @@ func beyond(t *testing.T, command string, requests []string) []string {
 }
 
 func TestCommandsNeedOnlyTheirPermissions(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	cases := invocations()
 	// These Chromas are composed of more kinds.
 	for _, state := range []string{"access", "backup"} {

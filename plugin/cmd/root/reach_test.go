@@ -15,6 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/test/support/fakeapi"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -94,7 +95,7 @@ func (n network) run(t *testing.T, state, line string) (fixture.Result, []string
 
 // Users have written the permissions of this table into their Roles, so it never gets more.
 func TestCommandsReachPodsWithReleasedPermissions(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	const (
 		preview3 = "ghcr.io/vecturadb/vecturadb:1.0.0-preview.3"
 		forward  = "POST /api/v1/namespaces/default/pods/demo-1/portforward"

@@ -13,6 +13,7 @@ import (
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/lint"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -52,7 +53,7 @@ func compositionNamed(name, apiVersion, kind, input string) string {
 }
 
 func TestLintRepository(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	const (
 		chromas = "chroma.chromadotnet.org/v1alpha1"
 		image   = "image: 'docker.io/chromadb/chroma:1.5.9', "

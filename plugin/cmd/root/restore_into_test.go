@@ -18,6 +18,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/plugin/live"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -39,7 +40,6 @@ type restoring struct {
 
 func newRestoring(t *testing.T, state string) *restoring {
 	t.Helper()
-	skip.Slow(t)
 	r := &restoring{
 		Running: fixture.Continue(t, state), t: t,
 		fill: ending{message: "Restored the files."}, plan: ending{message: foundRecords},
@@ -115,6 +115,7 @@ func (r *restoring) demo() *unstructured.Unstructured {
 }
 
 func TestRestorePrintsItsResultOnce(t *testing.T) {
+	skip.Below(t, level.Merge)
 	const message = "Restored the records.\nCollections left out: \"a\" and 1 more."
 	r := newRestoring(t, "backup")
 	r.write = ending{message: message, log: "In full: Restored the records.\nCollections left out: \"a\", \"b\".\n" + message + "\n"}
@@ -128,6 +129,7 @@ func TestRestorePrintsItsResultOnce(t *testing.T) {
 }
 
 func TestRestoreIntoContinuesAfterFailure(t *testing.T) {
+	skip.Below(t, level.Merge)
 	for _, state := range []string{"backup", "claim-backed", "distributed-ready", "vald-completed"} {
 		t.Run(state, func(t *testing.T) {
 			r, name, object := newRestoring(t, state), fixture.Argument(state), "chromas"
@@ -152,6 +154,7 @@ func TestRestoreIntoContinuesAfterFailure(t *testing.T) {
 }
 
 func TestRestoreIntoPassesFlags(t *testing.T) {
+	skip.Below(t, level.Merge)
 	r := newRestoring(t, "backup")
 	r.run(intoDemo+"--overwrite", exit.Usage, "", "Overwrite the records")
 	r.run(intoDemo+"--overwrite --yes", exit.Fine, "chromas")
@@ -167,6 +170,7 @@ func TestRestoreIntoPassesFlags(t *testing.T) {
 }
 
 func TestBlockedRestore(t *testing.T) {
+	skip.Below(t, level.Merge)
 	r := newRestoring(t, "backup")
 	good, broken := r.write, ending{code: 1, message: "connection refused"}
 	r.write = broken
@@ -188,6 +192,7 @@ func TestBlockedRestore(t *testing.T) {
 }
 
 func TestRestoreNoticesOtherRequest(t *testing.T) {
+	skip.Below(t, level.Merge)
 	const other = `{"id":"ID","of":"old","snapshot":"bbbb","repositorySecret":"store"}`
 	for name, tc := range map[string]struct {
 		annotation, want string
@@ -218,6 +223,7 @@ func TestRestoreNoticesOtherRequest(t *testing.T) {
 }
 
 func TestRestoreWaitsForNewObject(t *testing.T) {
+	skip.Below(t, level.Merge)
 	for _, state := range []string{"ready", "claim-backed"} {
 		r := newRestoring(t, state)
 		r.run("create fresh --apply", exit.Fine, "chromas")
@@ -226,6 +232,7 @@ func TestRestoreWaitsForNewObject(t *testing.T) {
 }
 
 func TestRestoreAsNewChroma(t *testing.T) {
+	skip.Below(t, level.Merge)
 	r := newRestoring(t, "backup")
 	r.run("restore latest --name demo", exit.Refused, "", "restore latest --into demo -n default")
 	r.run("restore latest --of demo --name files --wait", exit.Fine, "chromas", "Restored the files.")
@@ -245,6 +252,7 @@ func TestRestoreAsNewChroma(t *testing.T) {
 }
 
 func TestBlockedRestoreIsHeadlineOfNewVald(t *testing.T) {
+	skip.Below(t, level.Merge)
 	r := newRestoring(t, "vald-completed")
 	r.plan = ending{code: 1, message: "wrong password"}
 	r.CatchUp()

@@ -17,9 +17,12 @@ import (
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/plugin/live"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/level"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestRestoreReplacesLostPVC(t *testing.T) {
+	skip.Below(t, level.Merge)
 	r := newRestoring(t, "pvc-lost")
 	r.run(intoDemo, exit.Usage, "", "backup 1a2b3c4d, which has 5,000 records", "after 2026-01-01T01:00:05Z are lost")
 	r.run("restore cccc --into demo", exit.Usage, "", "Warning: the backup lacks", "Writes during that backup can be lost")
@@ -58,6 +61,7 @@ func stranded(t *testing.T) *restoring {
 }
 
 func TestRestoreKeepsStrandedVolume(t *testing.T) {
+	skip.Below(t, level.Merge)
 	const line = intoDemo + "--yes"
 	r := stranded(t)
 	r.run(intoDemo, exit.Usage, "", "deletes PVC demo-1", "stays with its data")
@@ -91,6 +95,7 @@ func TestRestoreKeepsStrandedVolume(t *testing.T) {
 }
 
 func TestRestoreKeepsPVCIfNodeReturns(t *testing.T) {
+	skip.Below(t, level.Merge)
 	r := stranded(t)
 	r.EachSecond = func() { _ = r.Apply(parsed(`{apiVersion: v1, kind: Node, metadata: {name: far}}`)) }
 	r.run(intoDemo+"--yes", exit.Refused, "persistentvolumes chromas", "no longer seems lost")

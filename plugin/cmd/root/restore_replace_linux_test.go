@@ -7,12 +7,13 @@ import (
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/plugin/replace"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // With the old choice, the same command would return to the data of yesterday.
 func TestDeclinedReplacementForgetsItsChoice(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	r := newReplacing(t, "backup")
 	r.failing = "backup"
 	r.CatchUp()

@@ -29,6 +29,8 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/replace"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/level"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 const replaceDemo = intoDemo + "--replace --yes "
@@ -185,6 +187,7 @@ func (r *replacing) remove(kinds ...schema.GroupVersionKind) {
 }
 
 func TestReplaceInEachState(t *testing.T) {
+	skip.Below(t, level.Merge)
 	const saved, unsaved = "list read backup list list", "list read list" //nolint:dupword // Two Jobs list.
 	for name, tc := range map[string]struct {
 		before     func(*replacing)
@@ -220,6 +223,7 @@ func TestReplaceInEachState(t *testing.T) {
 }
 
 func TestReplaceLostPVCAndBlockedRestoreOfClaim(t *testing.T) {
+	skip.Below(t, level.Merge)
 	r := newReplacing(t, "claim-backed")
 	r.remove(cluster.PersistentVolumeClaim(), cluster.Pod())
 	good := r.fill
@@ -233,6 +237,7 @@ func TestReplaceLostPVCAndBlockedRestoreOfClaim(t *testing.T) {
 }
 
 func TestReplaceAwaitedServerWithoutFinalBackup(t *testing.T) {
+	skip.Below(t, level.Merge)
 	r := newReplacing(t, "backup")
 	r.remove(cluster.PersistentVolumeClaim(), cluster.Pod())
 	r.SetImageFault(r.backups[0].Image, simulator.ImageFault{NeverReady: true})
@@ -255,6 +260,7 @@ func TestReplaceAwaitedServerWithoutFinalBackup(t *testing.T) {
 }
 
 func TestReplaceChecksFirst(t *testing.T) {
+	skip.Below(t, level.Merge)
 	r := newReplacing(t, "backup")
 	r.run(intoDemo+"--replace", exit.Usage, "", "return to the data of 2026-01-01T00:55:00Z?")
 	r.run(replaceDemo+"--at 3h", exit.Refused, "", "2025-12-31T23:55:00Z")
@@ -277,6 +283,7 @@ func TestReplaceChecksFirst(t *testing.T) {
 }
 
 func TestReplaceKeepsPVCIfRetentionDeletesBackup(t *testing.T) {
+	skip.Below(t, level.Merge)
 	r, looks := newReplacing(t, "backup"), 0
 	r.fault = func(w http.ResponseWriter, request *http.Request) bool {
 		if !strings.Contains(request.URL.Query().Get("labelSelector"), "component=backup") {
@@ -296,6 +303,7 @@ func TestReplaceKeepsPVCIfRetentionDeletesBackup(t *testing.T) {
 
 // An older function treats replace as this one treats a field of the future.
 func TestReplaceNeedsNewFunction(t *testing.T) {
+	skip.Below(t, level.Merge)
 	r := newReplacing(t, "backup")
 	r.fault = fixture.Writing(func(_ http.ResponseWriter, request *http.Request) bool {
 		body, _ := io.ReadAll(request.Body)
@@ -321,6 +329,7 @@ func (r *replacing) stopAt(line, part string) {
 }
 
 func TestCancelAsksOnceOldPVCIsDeleted(t *testing.T) {
+	skip.Below(t, level.Merge)
 	const cancel = "restore --cancel --into demo"
 	r := newReplacing(t, "backup")
 	r.stopAt(replaceDemo, "/persistentvolumeclaims/")
@@ -333,6 +342,7 @@ func TestCancelAsksOnceOldPVCIsDeleted(t *testing.T) {
 }
 
 func TestReplaceContinuesAfterEachStep(t *testing.T) {
+	skip.Below(t, level.Merge)
 	r := newReplacing(t, "backup")
 	r.stopAt(replaceDemo, chroma.AnnotationRestore+`"`) // The new backup is now latest.
 	r.stopAt(replaceDemo, "/persistentvolumeclaims/")
@@ -353,6 +363,7 @@ func TestReplaceContinuesAfterEachStep(t *testing.T) {
 }
 
 func TestStatusContinuesInterruptedReplacement(t *testing.T) {
+	skip.Below(t, level.Merge)
 	for name, test := range map[string]struct{ flags, told string }{
 		"Latest": {"", "--snapshot=aaaa1111"},
 		"Time":   {"--at 10m", "--at=2026-01-01T00:50:00Z"},
@@ -374,6 +385,7 @@ func TestStatusContinuesInterruptedReplacement(t *testing.T) {
 }
 
 func TestReplaceKeepsRelativeTime(t *testing.T) {
+	skip.Below(t, level.Merge)
 	r := newReplacing(t, "backup")
 	r.stopAt(replaceDemo+"--at 10m", chroma.AnnotationRestore+`"`)
 	// The clock of these commands stands still, so the first run moves into the past.
@@ -385,6 +397,7 @@ func TestReplaceKeepsRelativeTime(t *testing.T) {
 }
 
 func TestReturnToRetainedVolume(t *testing.T) {
+	skip.Below(t, level.Merge)
 	r := newReplacing(t, "backup")
 	r.fill = ending{code: 1, message: "connection refused"}
 	r.do(replaceDemo+"--timeout=3m", exit.Unhealthy, "keeps trying")
@@ -410,6 +423,7 @@ func TestReturnToRetainedVolume(t *testing.T) {
 }
 
 func TestReturnToUpgradedVolume(t *testing.T) {
+	skip.Below(t, level.Merge)
 	r := newReplacing(t, "backup")
 	old := r.backups[0].Image
 	r.edit("{image: docker.io/chromadb/chroma:1.5.90}")
@@ -425,6 +439,7 @@ func TestReturnToUpgradedVolume(t *testing.T) {
 }
 
 func TestReturnToEmptiedVolumeSavesNothing(t *testing.T) {
+	skip.Below(t, level.Merge)
 	r := newReplacing(t, "backup")
 	r.EmptyVolume(r.pvcs[0].GetUID())
 	r.Advance(2 * time.Minute)
@@ -440,6 +455,7 @@ func TestReturnToEmptiedVolumeSavesNothing(t *testing.T) {
 }
 
 func TestReplaceClaimsNoDoubtfulLatest(t *testing.T) {
+	skip.Below(t, level.Merge)
 	r := newReplacing(t, "backup")
 	r.fault = func(_ http.ResponseWriter, request *http.Request) bool {
 		if strings.HasSuffix(request.URL.Path, "/chromas/demo") && live.RestoreOf(r.demo()) != nil {

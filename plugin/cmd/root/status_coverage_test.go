@@ -8,6 +8,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -43,7 +44,7 @@ func unseen() map[finding.Reason]string {
 
 // TestEveryReasonHasAScenario finds reasons that users can meet and that no golden file shows.
 func TestEveryReasonHasAScenario(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	shown := []finding.ConditionType{
 		finding.ServerReady, finding.UpgradeBlocked, finding.WaitingClusterCreate, finding.WaitingCreateVrs, finding.ValdCompleted,
 		finding.BackupReady, finding.DataRestored, finding.DataIntact,

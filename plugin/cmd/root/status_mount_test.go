@@ -5,11 +5,12 @@ import (
 	"testing"
 
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestStatusOfUnmountedVolume(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	const (
 		replace = "kubectl chroma restore latest --into demo -n default --replace"
 		events  = "kubectl events -n default --for=pod/demo-1"

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -37,7 +38,7 @@ func addEvents(server *fixture.Server, pod string, events []kubeletEvent) {
 }
 
 func TestHealthyStatusOmitsRoutineProbes(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	type events = []kubeletEvent
 	failed := func(probe string, first, last int) kubeletEvent {
 		return kubeletEvent{"Unhealthy", probe + " probe failed: connection refused", first, last, ""}

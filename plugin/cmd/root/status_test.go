@@ -16,11 +16,12 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
 	"github.com/function-chroma/function-chroma/test/support/golden"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestStatusOfEveryState(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	for _, name := range fixture.Names() {
 		t.Run(name, func(t *testing.T) {
 			server := fixture.Serve(t, fixture.Load(t, name)...)
@@ -48,7 +49,7 @@ func TestStatusOfEveryState(t *testing.T) {
 }
 
 func TestTableOfEveryState(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	var tables strings.Builder
 	for _, name := range fixture.Names() {
 		fmt.Fprintf(&tables, "=== %s\n%s\n", name, fixture.Run(t, fixture.Serve(t, fixture.Load(t, name)...), "", "status", "-A"))
@@ -247,7 +248,7 @@ func TestVersionRecordAheadOfServer(t *testing.T) {
 }
 
 func TestTableOfThousandsIsPaged(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	var objects []*unstructured.Unstructured
 	for _, object := range fixture.Load(t, "ready") {
 		if object.GetKind() != "Chroma" {

@@ -13,6 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -66,7 +67,7 @@ func TestStatusShowsVolume(t *testing.T) {
 }
 
 func TestStatusShowsHistorySpaceAndMemory(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	const since, indexes = "since 2025-12-31T01:00:00Z (24h)", "  Indexes      intact, log complete, 512 MiB\n"
 	const killed = "               The server can be killed when queries load the indexes. Raise spec.resources.limits.memory.\n"
 	yesterday := fixture.Now().Add(-24 * time.Hour)

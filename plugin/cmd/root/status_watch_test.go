@@ -9,6 +9,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -72,7 +73,7 @@ func justAllowed(objects []*unstructured.Unstructured) []*unstructured.Unstructu
 }
 
 func TestWatchEndsWhenReady(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	cases := map[string]struct {
 		reason string
 		state  string

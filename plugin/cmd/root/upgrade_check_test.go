@@ -15,6 +15,7 @@ import (
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
 	"github.com/function-chroma/function-chroma/test/support/golden"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -44,7 +45,7 @@ func TestCheckAndPlan(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			if name != "check/newer" && name != "check/older" && name != "plan/newer" {
-				skip.Slow(t)
+				skip.Below(t, level.Merge)
 			}
 			command, _, _ := strings.Cut(name, "/")
 			server := fixture.Serve(t, fixture.Load(t, tc.state)...)
@@ -77,7 +78,7 @@ func TestQuotaRefusesCheckAndPlan(t *testing.T) {
 }
 
 func TestVersionMeansCurrentRepository(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	for _, command := range [][]string{{"check"}, {"plan"}, {"apply", "--check-registry=false", "--dry-run=client"}} {
 		got := fixture.Run(t, fixture.Serve(t, fixture.Load(t, "ready")...), "", append([]string{"upgrade", command[0], "demo", "-n", "default", "--image", "1.5.10"}, command[1:]...)...)
 		if !strings.Contains(got.Out+got.Err, repository+"1.5.10") || got.Code != exit.Fine {
@@ -269,7 +270,7 @@ func TestCommonNoteIsWrittenOnce(t *testing.T) {
 
 // The simulated kubelet starts every image. The plan has to know that the real one could not.
 func TestPlanKnowsFailingImage(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	for _, state := range []string{"crash-loop", "pull"} {
 		got := fixture.Run(t, fixture.Serve(t, fixture.Load(t, state)...), "", "upgrade", "plan", "demo", "-n", "default", "--image", "1.5.9")
 		if strings.Contains(got.Out, "DowngradeChangesFormat") {
@@ -279,7 +280,7 @@ func TestPlanKnowsFailingImage(t *testing.T) {
 }
 
 func TestPVCSizeBlocksNoImage(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	for _, command := range []string{"check", "plan"} {
 		for _, version := range []string{"1.5.9", "1.5.10"} {
 			got := fixture.Run(t, fixture.Serve(t, fixture.Load(t, "not-shrunk")...), "", "upgrade", command, "demo", "-n", "default", "--image", version)
@@ -299,7 +300,7 @@ func TestPlanWithTrace(t *testing.T) {
 }
 
 func TestPlanAsADocument(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	server := fixture.Serve(t, fixture.Load(t, "ready")...)
 	got := fixture.Run(t, server, "", "upgrade", "plan", "demo", "-n", "default", "--image", repository+"1.5.10", "-o", "yaml")
 	golden.Compare(t, "upgrade/plan/newer.yaml", got.Out)
@@ -323,7 +324,7 @@ func TestCheckWarnsOfSeveralSelectors(t *testing.T) {
 }
 
 func TestWayBackRestoresWithOldImage(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	for _, command := range []string{"check", "plan", "apply --check-registry=false --dry-run client"} {
 		got := fixture.Run(t, fixture.Serve(t, fixture.Load(t, "backup")...), "", strings.Fields("upgrade "+command+" demo --image 1.5.10")...)
 		containing(t, got.Shown, "set spec.image to", "kubectl chroma restore ID --into demo --replace -n default")

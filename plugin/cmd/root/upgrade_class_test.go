@@ -8,6 +8,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -29,7 +30,7 @@ func TestMissingClass(t *testing.T) {
 
 // TestMissingSecret: many users cannot read the Secrets in spec.access. For them, the plugin assumes that the Secrets exist.
 func TestUpgradeWithMissingSecret(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	for _, command := range []string{"check", "plan"} {
 		t.Run(command, func(t *testing.T) {
 			server := fixture.Serve(t, fixture.Load(t, "access")...)

@@ -6,11 +6,12 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestFleetAsksOnce(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	for answer, want := range map[string]exit.Code{"n": exit.Error, "y": exit.Fine} {
 		f := newFleet(t, false, "one/a", "one/b")
 		f.CatchUp()

@@ -20,6 +20,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
 	"github.com/function-chroma/function-chroma/test/support/golden"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -121,7 +122,7 @@ func (f fleet) apply(want outcome, args ...string) fixture.Result {
 }
 
 func TestFleetUpgradesOneFirstAndThenInParallel(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	for variant, claims := range map[string]bool{"Composites": false, "Claims": true} {
 		t.Run(variant, func(t *testing.T) {
 			names := []string{"one/a", "one/b", "two/a", "two/b"}
@@ -144,7 +145,7 @@ func TestFleetUpgradesOneFirstAndThenInParallel(t *testing.T) {
 }
 
 func TestFleetStopsAtFailureAndContinuesAfterFix(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	type fault struct {
 		reason string
 		cause  func(fleet)
@@ -188,7 +189,7 @@ func TestFleetStopsAtFailureAndContinuesAfterFix(t *testing.T) {
 
 // TestFleetStartsNothingBesideProblem: one/c passes while one/b still has time to recover. Its place stays free.
 func TestFleetStartsNothingBesideProblem(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	f := newFleet(t, false, "one/a", "one/b", "one/c", "one/d")
 	f.CatchUp()
 	volume := f.Volume(f.Get(cluster.PersistentVolumeClaim(), "one", "b-1").GetUID())
@@ -201,7 +202,7 @@ func TestFleetStartsNothingBesideProblem(t *testing.T) {
 
 // TestFleetChecksAgain: something happens to a Chroma that has passed, while the next one starts.
 func TestFleetChecksAgain(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	names := []string{"one/a", "one/b", "one/c"}
 	cases := map[string]struct {
 		during string
@@ -262,7 +263,7 @@ func TestGitOpsManifestWithoutImage(t *testing.T) {
 }
 
 func TestFleetChecksInterruptedUpgrade(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	cases := map[string]struct {
 		interruptWhen func(fleet, string) bool
 		afterwards    func(fleet)
@@ -297,7 +298,7 @@ func TestFleetChecksInterruptedUpgrade(t *testing.T) {
 
 // TestFleetWaitsBesideUnreadyServer: the new server of one/b ends, and is never ready again. The place of one/c stays free.
 func TestFleetWaitsBesideUnreadyServer(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	const other = "ghcr.io/chroma-core/chroma:"
 	for name, trouble := range map[string]func(fleet){
 		"Restarts": func(f fleet) { f.CrashPod("one", "b-1", 1, false) },
@@ -318,7 +319,7 @@ func TestFleetWaitsBesideUnreadyServer(t *testing.T) {
 }
 
 func TestFleetMeetsOtherChanges(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	afterFirstWrite := func(do func(fleet)) func(fleet) {
 		return func(f fleet) { f.once(func() bool { return f.isChanged("one/a") }, func() { do(f) }) }
 	}
@@ -423,7 +424,7 @@ func TestFleetMeetsOtherChanges(t *testing.T) {
 }
 
 func TestFleetBacksUpEachChromaFirst(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	for end, want := range map[string]outcome{
 		"Complete": {exit.Refused, []string{"default/demo Upgraded", "default/plain Refused BackupNotPossible"}, []string{"default/demo"}},
 		"Failed":   {exit.Unhealthy, []string{"default/demo Failed BackupFailed", "default/plain Refused BackupNotPossible"}, nil},
@@ -464,7 +465,7 @@ func mixedFleet(t *testing.T) fleet {
 }
 
 func TestMixedFleet(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	f := mixedFleet(t)
 	apply := []string{"upgrade", "apply", "--image", "1.5.9", "--check-registry=false"}
 	// Only the last command changes the cluster.
@@ -504,7 +505,7 @@ func withoutWaits(got fixture.Result) fixture.Result {
 }
 
 func TestFleetAsksRegistryOncePerImage(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	var asked []string
 	host := serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if strings.Contains(r.URL.Path, "/manifests/") {

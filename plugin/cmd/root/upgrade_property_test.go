@@ -20,6 +20,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/test/support/faults"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -160,7 +161,7 @@ func disagree(check v1.UpgradeCheck, function v1.Condition) string {
 
 // TestCheckGivesReasonOfFunction asks the plugin first, and then does it in the cluster.
 func TestCheckGivesReasonOfFunction(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	met := map[string]int{}
 	rapid.Check(t, func(rt *rapid.T) {
 		w := story(rt)
@@ -190,7 +191,7 @@ func TestCheckGivesReasonOfFunction(t *testing.T) {
 
 // TestComparisonCanFail asks the plugin about one image, and gives the cluster another.
 func TestComparisonCanFail(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	for name, claims := range map[string]bool{"Composite": false, "Claim": true} {
 		t.Run(name, func(t *testing.T) {
 			w := newDemoCluster(t, claims)

@@ -5,11 +5,12 @@ import (
 	"testing"
 
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestUpgradeWarnsIfProtectionMayEnd(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	cases := map[string]struct {
 		reason, version string
 		warns           bool

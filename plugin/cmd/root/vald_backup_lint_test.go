@@ -7,11 +7,12 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestLintRefusesImpossibleValdBackup(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	const backup = "\nspec:\n  backup: {schedule: '@daily', repositorySecret: {name: a}}\n"
 	for name, tc := range map[string]struct {
 		example, old, changed, want string

@@ -16,6 +16,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
 	"github.com/function-chroma/function-chroma/test/support/golden"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -95,7 +96,7 @@ func TestValdPlanInCluster(t *testing.T) {
 }
 
 func TestValdChangeInFiles(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	previous := filepath.Join(t.TempDir(), "old.yaml")
 	if err := os.WriteFile(previous, []byte(fixture.ValdManifest()), 0o600); err != nil {
 		t.Fatal(err)
@@ -130,7 +131,7 @@ func TestValdChangeInFiles(t *testing.T) {
 }
 
 func TestValdConfigurationInFiles(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	composition := func(vald string) string {
 		return `
 ---

@@ -17,6 +17,7 @@ import (
 	"github.com/function-chroma/function-chroma/test/e2e/vald/standin"
 	"github.com/function-chroma/function-chroma/test/support/fakeapi"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -32,7 +33,7 @@ func addGreen(t *testing.T, server *fixture.Server) {
 }
 
 func TestValdArguments(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	const saved, toGreen, fromGreen = "vald-saved", "copy vor/demo green/vor/demo", "copy green/vor/demo vor/demo"
 	restores := setField("ValdOperatorRelease", "demo", "New", "status", "restore", "data")
 	withTLS := setField("ValdRelease", "default-blue", true, "spec", "defaults", "server_config", "tls", "enabled")
@@ -271,10 +272,10 @@ func TestValdCopyBetweenClusters(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			if name != "Delete" {
-				skip.Slow(t)
+				skip.Below(t, level.Merge)
 			}
 			if !cmp.Equal(tc.has, unchanged) {
-				skip.Slow(t) // Each save waits.
+				skip.Below(t, level.Merge) // Each save waits.
 			}
 			t.Parallel()
 			red := newValdCluster(t, "red", 2, "b", "x")

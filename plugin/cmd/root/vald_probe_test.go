@@ -14,6 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/test/support/fakeapi"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
 	"github.com/function-chroma/function-chroma/test/support/golden"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -24,7 +25,7 @@ func loadsOtherIndex(s *fixture.Server) {
 }
 
 func TestValdProbes(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	fails := func(method string) func(*fixture.Server) {
 		return func(s *fixture.Server) {
 			s.Vald.Fault = func(_ context.Context, _, called string) error {

@@ -9,12 +9,13 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestFailedWriteIsReported has everything read well, and the first write fail.
 func TestFailedWriteIsReported(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	faults := map[string]struct {
 		reason string
 		fault  fixture.Fault

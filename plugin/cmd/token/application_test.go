@@ -28,6 +28,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/mounted"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -48,7 +49,7 @@ tls.connect = (options, ...rest) => {
 
 // TestApplicationsNeedOnlyTheirSecret runs Chroma's client and LangChain against the real proxy and the real server, with TLS.
 func TestApplicationsNeedOnlyTheirSecret(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	program := server.Require(t, "1.5.9")
 	modules, err := server.LangChain(t.Context())
 	if errors.Is(err, server.ErrUnavailable) {

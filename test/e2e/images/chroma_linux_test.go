@@ -10,13 +10,14 @@ import (
 
 	"github.com/google/go-containerregistry/pkg/v1/mutate"
 
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestChromaNeedsOnlyItsImage finds a missing library in seconds, on each distribution. A cluster would only show a Pod that restarts.
 func TestChromaNeedsOnlyItsImage(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	if _, err := exec.LookPath("dumb-init"); err != nil || os.Getuid() != 0 {
 		skip.CannotRunf(t, "chroot needs root, and the image needs dumb-init: apt-get install dumb-init")
 	}

@@ -11,11 +11,12 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 	"github.com/function-chroma/function-chroma/test/support/faults"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestBackupsFromFirstToLast(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	for kind, tc := range map[string]struct {
 		system
 		command, fix, content string
@@ -78,7 +79,7 @@ func TestBackupsFromFirstToLast(t *testing.T) {
 }
 
 func TestBackupsLeaveOtherCronJobAlone(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	for _, of := range []system{distributed, vald} {
 		t.Run(of.kind.Kind, func(t *testing.T) {
 			w := newWorld(t, of, withAgent)
@@ -93,7 +94,7 @@ func TestBackupsLeaveOtherCronJobAlone(t *testing.T) {
 }
 
 func TestObstaclesCreateNoCronJob(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	const disabled = "agent: {mode: Disabled}"
 	for obstacle, tc := range map[string]struct {
 		system
@@ -122,7 +123,7 @@ func TestObstaclesCreateNoCronJob(t *testing.T) {
 }
 
 func TestBackupOnLostNodeIsNamed(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for _, of := range []system{distributed, vald} {
 		w := newWorld(t, of, withAgent)
 		w.set("spec.backup", scheduled)

@@ -17,11 +17,12 @@ import (
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestDistributedBackupPassesAccess(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	w := newWorld(t, distributed, withAgent)
 	w.set("spec.access", "{tokensSecret: {name: tokens}, tlsSecret: {name: tls}, allowFrom: [{podSelector: {matchLabels: {app: api}}}]}")
 	w.set("spec.backup", scheduled)
@@ -61,7 +62,7 @@ func TestDistributedBackupPassesAccess(t *testing.T) {
 }
 
 func TestDistributedBackupKeepsDatabaseOfRefusedChange(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	w := newWorld(t, distributed, withAgent)
 	w.set("spec.backup", scheduled)
 	before := w.command()
@@ -73,7 +74,7 @@ func TestDistributedBackupKeepsDatabaseOfRefusedChange(t *testing.T) {
 }
 
 func TestDistributedBackupStartsDuringRefusedDowngrade(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	w := newWorld(t, distributed, withAgent)
 	w.set("spec.distributed.version", "93652ec")
 	w.set("spec.backup", scheduled)
@@ -83,7 +84,7 @@ func TestDistributedBackupStartsDuringRefusedDowngrade(t *testing.T) {
 }
 
 func TestDistributedBackupHasPullSecrets(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	w := newWorld(t, distributed, withAgent)
 	w.set("spec.imagePullSecrets", "[{name: pull}]")
 	w.set("spec.backup", scheduled)
@@ -93,7 +94,7 @@ func TestDistributedBackupHasPullSecrets(t *testing.T) {
 }
 
 func TestDistributedRestoreLimitsBacklog(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := emptyWorld(t, distributed, withAgent)
 	w.useRepository(&repository{latest: "aaaa", lacksData: true, isNew: true})
 	var got string

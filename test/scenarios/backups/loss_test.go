@@ -9,11 +9,12 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestRestoreEndsWarningOfLoss(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	forEachSystem(t, func(t *testing.T, of system) {
 		t.Helper()
 		r := &repository{latest: "aaaa"}

@@ -19,6 +19,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 	"github.com/function-chroma/function-chroma/test/support/faults"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -31,7 +32,7 @@ func forEachSystem(t *testing.T, test func(t *testing.T, of system)) {
 	for kind, of := range map[string]system{"SingleNode": singleNode, "Distributed": distributed, "Vald": vald} {
 		t.Run(kind, func(t *testing.T) {
 			if of != singleNode {
-				skip.Variant(t)
+				skip.Below(t, level.Merge)
 			}
 			test(t, of)
 		})
@@ -87,7 +88,7 @@ func (r *repository) snapshots() map[string]bool {
 }
 
 func TestRestoreOnCreate(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	forEachSystem(t, func(t *testing.T, of system) {
 		t.Helper()
 		for want, r := range map[string]*repository{
@@ -106,7 +107,7 @@ func TestRestoreOnCreate(t *testing.T) {
 }
 
 func TestNewObjectWaitsOnDoubt(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for way, tc := range map[string]struct {
 		correct func(w *world, r *repository)
 		want    string
@@ -145,7 +146,7 @@ func TestNewObjectWaitsOnDoubt(t *testing.T) {
 }
 
 func TestRestoreOnCreateLeavesRunningObject(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	forEachSystem(t, func(t *testing.T, of system) {
 		t.Helper()
 		w := createWith(t, of, scheduled, &repository{latest: "aaaa"})
@@ -170,7 +171,7 @@ func (w *world) loseStatus() {
 }
 
 func TestSourceComesBeforeRestoreOnCreate(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	r := &repository{latest: "aaaa", lacksData: true, isNew: true}
 	of := singleNode
 	of.spec = "storage: {size: 1Gi, source: {backup: {of: other, snapshot: bbbb, repositorySecret: {name: repository}}}}"
@@ -211,7 +212,7 @@ func TestInterruptedRestoreContinuesItsBackup(t *testing.T) {
 }
 
 func TestRestoreIntoServerInUse(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	forEachSystem(t, func(t *testing.T, of system) {
 		t.Helper()
 		r := &repository{latest: "aaaa", hasOtherData: true}
@@ -251,7 +252,7 @@ func TestRestoreIntoServerInUse(t *testing.T) {
 }
 
 func TestRestoreWaitsForRunningBackup(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	r := &repository{latest: "aaaa"}
 	w := createWith(t, vald, scheduled, r)
 	w.wait()
@@ -282,7 +283,7 @@ func TestRestartedAgentOfValdIsFilledAgain(t *testing.T) {
 }
 
 func TestLostVolumeIsFilled(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	r := &repository{}
 	w := createWith(t, singleNode, onCreate, r)
 	w.wait()
@@ -309,7 +310,7 @@ func TestLostVolumeIsFilled(t *testing.T) {
 }
 
 func TestRepeatChecksWronglyStoredRecords(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	r := &repository{latest: "aaaa", lacksData: true, writeEnds: exit.Unhealthy}
 	w := createWith(t, vald, onCreate, r)
 	w.wait()
@@ -321,7 +322,7 @@ func TestRepeatChecksWronglyStoredRecords(t *testing.T) {
 }
 
 func TestRestoreThatCannotStartReleasesBackups(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	for cause, block := range map[string]func(w *world) chroma.ServiceAccountName{
 		"RefusedPod": func(*world) chroma.ServiceAccountName { return "typo" },
 		"NoNode":     func(w *world) chroma.ServiceAccountName { faults.Of(w.Cluster).SetUnschedulable(true); return "" },
@@ -338,7 +339,7 @@ func TestRestoreThatCannotStartReleasesBackups(t *testing.T) {
 }
 
 func TestRequestLeavesFilledVolume(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := createWith(t, singleNode, onCreate, &repository{})
 	w.Repository = func([]string) (int32, string) { return 0, "Restored the files." }
 	w.Until(1500, func() bool { return w.restore("message") != "" })
@@ -349,7 +350,7 @@ func TestRequestLeavesFilledVolume(t *testing.T) {
 }
 
 func TestHibernatedChromaRestoresWhenWoken(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := createWith(t, singleNode, onCreate, &repository{latest: "aaaa", lacksData: true, isNew: true}, "hibernate: true")
 	w.wait()
 	w.expect(finding.DataRestored, "Unknown RestoreWaiting")
@@ -360,13 +361,13 @@ func TestHibernatedChromaRestoresWhenWoken(t *testing.T) {
 
 // TestRestoreSurvivesFaults disturbs restores at random. useRepository checks the rule.
 func TestRestoreSurvivesFaults(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	forEachSystem(t, func(t *testing.T, of system) {
 		t.Helper()
 		for seed := range uint64(12) {
 			t.Run(fmt.Sprint(seed), func(t *testing.T) {
 				if seed > 1 {
-					skip.Slow(t)
+					skip.Below(t, level.All)
 				}
 				isNew := seed%2 == 0
 				r := &repository{latest: "aaaa", lacksData: isNew, isNew: isNew, writeEnds: exit.Error}

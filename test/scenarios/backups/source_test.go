@@ -10,6 +10,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -29,7 +30,7 @@ func (w *world) origin() string {
 }
 
 func TestUsedSourceGivesWayToOwnBackups(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	w := createWith(t, withSource(""), onCreate, &repository{lacksData: true, isNew: true})
 	w.wait()
 	w.expectInUse("True Restored", "Wrote bbbb")
@@ -50,7 +51,7 @@ func TestUsedSourceGivesWayToOwnBackups(t *testing.T) {
 }
 
 func TestDoubtAboutSourceWaitsForUser(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	const into = " --into demo --replace -n " + namespace
 	for _, tc := range []struct {
 		fields, command, want string

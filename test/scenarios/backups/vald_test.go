@@ -18,6 +18,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 	"github.com/function-chroma/function-chroma/test/support/faults"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -66,7 +67,7 @@ func TestValdBackupFollowsSwitch(t *testing.T) {
 }
 
 func TestValdWithoutAgentsSuspendsBackups(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := newWorld(t, vald, withAgent)
 	w.set("spec.backup", scheduled)
 	w.set("metadata.annotations", valdv1.AnnotationDisposableData+": 'true'")
@@ -103,7 +104,7 @@ func TestValdPoliciesAdmitBackups(t *testing.T) {
 }
 
 func TestValdAdoptsOrphanedCronJob(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	w := newWorld(t, vald, withAgent)
 	w.set("spec.backup", scheduled)
 	before := w.job().UID
@@ -121,7 +122,7 @@ func TestValdAdoptsOrphanedCronJob(t *testing.T) {
 }
 
 func TestValdBackupLearnsOfRestarts(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	w := createWith(t, vald, onCreate, &repository{latest: "aaaa", lacksData: true})
 	expect := func(when string, want map[string]int64) {
 		t.Helper()

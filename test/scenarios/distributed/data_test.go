@@ -12,6 +12,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -22,7 +23,7 @@ func (s *system) sysdb() map[string]any {
 }
 
 func TestOtherDataNeedsConfirmation(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	set := func(s *system, field string, value any) { s.spec["postgres"].(map[string]any)[field] = value }
 	cases := map[string]struct {
 		change  func(*system)
@@ -71,7 +72,7 @@ func TestOtherDataNeedsConfirmation(t *testing.T) {
 
 // The same Postgres has another name, and a version that migrated it stays in the history.
 func TestDowngradeUnderOtherAddress(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	s := start(t)
 	s.create(newer)
 	s.spec["postgres"].(map[string]any)["host"] = "db.example.com"
@@ -94,7 +95,7 @@ func TestDowngradeUnderOtherAddress(t *testing.T) {
 
 // A major upgrade of Postgres gives the server another identity. The same address can also lead to an empty server.
 func TestOtherServerAtSameAddress(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	s := start(t)
 	s.create(newer)
 	s.checks.Database = "2/sysdb"
@@ -120,7 +121,7 @@ func TestOtherServerAtSameAddress(t *testing.T) {
 
 // Earlier releases of the function recorded only the address.
 func TestRecordedAddressIsEnough(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	s := start(t)
 	s.create(newer)
 	before := s.chroma().DeepCopy()

@@ -13,6 +13,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/function/decider/distributed/chart"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -365,7 +366,7 @@ func mutants() map[string]mutant {
 }
 
 func TestOracleFindsSeededMistakes(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for called, tc := range mutants() {
 		t.Run(called, func(t *testing.T) {
 			t.Parallel()
@@ -377,7 +378,7 @@ func TestOracleFindsSeededMistakes(t *testing.T) {
 }
 
 func TestStoriesHaveNoViolation(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for called, story := range stories() {
 		t.Run(called, func(t *testing.T) {
 			t.Parallel()

@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/function-chroma/function-chroma/plugin/simulator"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -24,7 +25,7 @@ func TestMain(m *testing.M) {
 
 // After each sequence the system gets ready, and then nothing writes any more.
 func TestRandomFaultsKeepInvariants(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	rapid.Check(t, func(rt *rapid.T) {
 		var s *system
 		s = newSystem(storyOnFailure{rt, func() string { return s.story() }}, rapid.Uint64().Draw(rt, "seed"), mistake{})
@@ -54,7 +55,7 @@ func (f storyOnFailure) Fatalf(format string, args ...any) {
 
 // TestCrashAfterAnyWrite: Crossplane crashes before or after one write, and the system still gets ready.
 func TestCrashAfterAnyWrite(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	changing := requestsThatChange(t)
 	rapid.Check(t, func(rt *rapid.T) {
 		var s *system

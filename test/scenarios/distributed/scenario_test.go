@@ -13,6 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -26,7 +27,7 @@ func start(t *testing.T) *system {
 		}
 		return s.story()
 	}}, 1, mistake{})
-	s.brief = testing.Short() // The random sequences do.
+	s.brief = !level.Includes(level.All) // The random sequences do.
 	return s
 }
 
@@ -35,7 +36,7 @@ func imageOf(repository, version string) string {
 }
 
 func TestUpgradeAndDowngrade(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	s := start(t)
 	s.create(older)
 	if !s.is(older) {
@@ -51,7 +52,7 @@ func TestUpgradeAndDowngrade(t *testing.T) {
 
 // Even while the function is down. The next Chroma takes the lists over.
 func TestDeletionLeavesOnlyMemberLists(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	s := start(t)
 	s.create(newer)
 	s.SetFunctionDown(true)
@@ -69,7 +70,7 @@ func TestDeletionLeavesOnlyMemberLists(t *testing.T) {
 }
 
 func TestTwoChromasWithOneNamespace(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	s := start(t)
 	s.apply(name)
 	s.apply(rival)
@@ -93,7 +94,7 @@ func TestTwoChromasWithOneNamespace(t *testing.T) {
 }
 
 func TestFailedMigrationKeepsRunningVersion(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	s := start(t)
 	s.create(older)
 	s.SetImageFault(imageOf("sysdb-migration", newer), simulator.ImageFault{Exits: true, ExitCode: 1})
@@ -112,7 +113,7 @@ func TestFailedMigrationKeepsRunningVersion(t *testing.T) {
 }
 
 func TestWorkQueueWithoutStorageIsRestarted(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	s := start(t)
 	s.storage = false
 	s.create(newer)
@@ -129,7 +130,7 @@ func TestWorkQueueWithoutStorageIsRestarted(t *testing.T) {
 
 // kubectl debug --copy-to --keep-labels creates a Pod without an owner, which no StatefulSet deletes.
 func TestCopyOfWorkQueueAllowsRestart(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	s := start(t)
 	s.storage = false
 	s.create(newer)
@@ -148,7 +149,7 @@ func TestCopyOfWorkQueueAllowsRestart(t *testing.T) {
 }
 
 func TestOneRestartPerStorageFailure(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	s := start(t)
 	s.storage = false
 	s.create(newer)
@@ -167,7 +168,7 @@ func TestOneRestartPerStorageFailure(t *testing.T) {
 }
 
 func TestUselessRestartIsNotRepeated(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	s := start(t)
 	s.SetImageFault(imageOf("work-queue-service", newer), simulator.ImageFault{NeverReady: true})
 	s.create(newer)
@@ -182,7 +183,7 @@ func TestUselessRestartIsNotRepeated(t *testing.T) {
 }
 
 func TestSysdbWithoutLeaseIsRestarted(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	s := start(t)
 	s.create(newer)
 	s.LoseLeader(namespace)
@@ -199,7 +200,7 @@ func TestSysdbWithoutLeaseIsRestarted(t *testing.T) {
 }
 
 func TestUpdateWaitsForMemberList(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	s := start(t)
 	s.updateWithoutLeader()
 	s.Advance(time.Minute)
@@ -220,7 +221,7 @@ func TestUpdateWaitsForMemberList(t *testing.T) {
 }
 
 func TestSecondLostLeaseNamesCommand(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	s := start(t)
 	s.updateWithoutLeader()
 	for range 2000 { // Before the new Pod is ready.
@@ -255,7 +256,7 @@ func (s *system) updateWithoutLeader() {
 }
 
 func TestCommandFixesStuckRollout(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	for workload, repository := range map[string]string{
 		"rust-log-service": "rust-log-service", "query-service": "query-service",
 		"compaction-service": "compactor-service", "garbage-collector": "garbage-collector-service",
@@ -296,7 +297,7 @@ func conditionMessage(s *system) string {
 }
 
 func TestFailedCheckKeepsRunningSystem(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	s := start(t)
 	s.create(newer)
 	bad := finding.Finding{Reason: finding.Timeout, Detail: "no answer"}

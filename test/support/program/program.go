@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -17,17 +18,17 @@ func Restic(tb testing.TB) string {
 	return find(tb, "restic", "RESTIC")
 }
 
-// S3Server returns the path of versitygw. Only slow tests get it, because its build takes minutes.
+// S3Server returns the path of versitygw. The quick tests do not get it, because its build takes minutes.
 func S3Server(tb testing.TB) string {
 	tb.Helper()
-	skip.Slow(tb)
+	skip.WantMark(tb, level.Merge, "the S3 server")
 	return find(tb, "versitygw", "VERSITYGW")
 }
 
 // find a program in a variable of the Makefile, or else where the Makefile puts it by default.
 func find(tb testing.TB, name, variable string) string {
 	tb.Helper()
-	skip.NeedsProgram(tb)
+	skip.Below(tb, level.Quick)
 	path := cmp.Or(os.Getenv(variable), filepath.Join(checkout(tb), ".cache", "bin", name))
 	if _, err := os.Stat(path); err != nil {
 		skip.CannotRunf(tb, "there is no %s: run test/support/tools/build.sh %s %[1]s", name, filepath.Dir(path))

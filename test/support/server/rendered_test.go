@@ -21,6 +21,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/decider/singlenode/objects"
 	"github.com/function-chroma/function-chroma/internal/settings"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -74,7 +75,7 @@ func TestRendered(t *testing.T) {
 
 // TestTelemetry receives the traces of a server.
 func TestTelemetry(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	listener, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -143,7 +144,7 @@ func configCases(t *testing.T, name string) map[string]configCase {
 // TestAcceptedConfig starts a server with each configuration that the API accepts, and asks whether it does what the
 // configuration says: a misspelt key would be ignored in silence.
 func TestAcceptedConfig(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	program := server.Require(t, release)
 	for name, tc := range configCases(t, "config-accepted.yaml") {
 		t.Run(name, func(t *testing.T) {
@@ -176,7 +177,7 @@ func TestAcceptedConfig(t *testing.T) {
 
 // TestRefusedConfig shows that a server fails with each configuration that the API refuses.
 func TestRefusedConfig(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	program := server.Require(t, release)
 	for name, tc := range configCases(t, "config-refused.yaml") {
 		t.Run(name, func(t *testing.T) {

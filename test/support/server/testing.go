@@ -7,15 +7,16 @@ import (
 	"testing"
 	"time"
 
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // Require returns the server of a release. Where it cannot be had the test is skipped, in CI it fails.
 func Require(tb testing.TB, version string) Program {
 	tb.Helper()
-	skip.NeedsProgram(tb)
+	skip.Below(tb, level.Quick)
 	if _, err := BindingOf(version); err != nil {
-		skip.Slow(tb) // The quick tests need no Python.
+		skip.WantMark(tb, level.Merge, "Python")
 	}
 	program, err := Install(tb.Context(), version)
 	if errors.Is(err, ErrUnavailable) {

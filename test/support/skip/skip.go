@@ -1,4 +1,4 @@
-// Package skip has the only reasons to leave out a test: it belongs to a longer suite, or it cannot run on this machine.
+// Package skip has the only reasons to leave out a test: it has a higher level, or it cannot run on this machine.
 // The linter refuses t.Skip elsewhere, because a skipped test looks like one that has passed.
 package skip
 
@@ -7,33 +7,24 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"github.com/function-chroma/function-chroma/test/support/level"
 )
 
-// Slow leaves a test, or one case of a table, to make test-all.
-func Slow(tb testing.TB) {
+// Below skips a test, or one case of a table, in a run below its level.
+func Below(tb testing.TB, l level.Level) {
 	tb.Helper()
-	if testing.Short() {
-		tb.Skip("It is slow: make test-all runs it.")
+	if !level.Includes(l) {
+		tb.Skipf("TEST_LEVEL=%s runs it.", l)
 	}
 }
 
-// Variant leaves a further case of a rule out of make test. The checks of each change still run it, even in a package
-// whose slow tests they omit.
-func Variant(tb testing.TB) {
+// WantMark fails a test that uses something too slow for its level. A helper must not skip such a test, because neither
+// a reader nor the Makefile would see that the test belongs to a higher level.
+func WantMark(tb testing.TB, l level.Level, what string) {
 	tb.Helper()
-	if !RunsVariants() {
-		tb.Skip("It is a variant: make test-variants runs it.")
-	}
-}
-
-// RunsVariants says whether this run includes the tests that call Variant.
-func RunsVariants() bool { return !testing.Short() || os.Getenv("VARIANTS") != "" }
-
-// NeedsProgram leaves a test that runs a server or a tool out of make unit.
-func NeedsProgram(tb testing.TB) {
-	tb.Helper()
-	if os.Getenv("UNIT_TESTS_ONLY") != "" {
-		tb.Skip("It needs another program: make test runs it.")
+	if !level.Includes(l) {
+		tb.Fatalf("The test needs %s. Mark it with skip.Below for the level %s, or a higher one.", what, l)
 	}
 }
 

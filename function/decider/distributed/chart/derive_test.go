@@ -20,6 +20,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/decider/distributed/chart/v52ce844"
 	"github.com/function-chroma/function-chroma/function/decider/distributed/chart/v93652ec"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -158,7 +159,7 @@ func TestShellKeepsValues(t *testing.T) {
 	const secret = `a b;echo 'c' "$(id)"`
 	// The kubelet replaces $(NAME) before the shell starts.
 	kubelet := strings.NewReplacer("coordinator coordinator", "printf '%s\n'", "$(POSTGRES_USERNAME)", secret, "$(POSTGRES_PASSWORD)", secret)
-	skip.NeedsProgram(t)
+	skip.Below(t, level.Quick)
 	shell := exec.CommandContext(t.Context(), "/bin/sh", "-c", kubelet.Replace(sysdbCommand(version, values)))
 	shell.Dir, shell.Env = folder, []string{"POSTGRES_USERNAME=" + secret, "POSTGRES_PASSWORD=" + secret}
 	output, err := shell.Output()

@@ -12,9 +12,12 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/decider/distributed"
 	"github.com/function-chroma/function-chroma/function/decider/distributed/checks"
+	"github.com/function-chroma/function-chroma/test/support/level"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func testStandingBacklog(t *testing.T, postgres postgresServer) {
+	skip.Below(t, level.Merge)
 	const id, fragment = "fb053487-7ba2-4a33-81c5-3339d662fd6e", "log/Bucket=0000000000000000/FragmentSeqNo=0000000000000003.parquet"
 	// A real log has written these fields for the entries 601 and 602.
 	const manifest = `{"snapshots":[],"fragments":[{"path":%q,"seq_no":3,"start":{"offset":601},"limit":{"offset":603},"num_bytes":2035}]}`

@@ -18,10 +18,12 @@ import (
 	"github.com/function-chroma/function-chroma/function/decider/distributed/checks"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/settings"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestBucket(t *testing.T) {
+	skip.Below(t, level.Merge)
 	plain := startStore(t)
 	trusted, other := newAuthority(t), newAuthority(t)
 	certificate, key := trusted.issue(t, "127.0.0.1")
@@ -93,6 +95,7 @@ func TestBucket(t *testing.T) {
 
 // TestBucketUnderOtherName: the objects tell whether an endpoint is only another name of the recorded one.
 func TestBucketUnderOtherName(t *testing.T) {
+	skip.Below(t, level.Merge)
 	one, two := startStore(t), startStore(t)
 	for _, port := range []int32{one, two} {
 		putObject(t, endpoint("http", "127.0.0.1", port), "chroma-storage", fmt.Sprintf("collection/%d", port)) // Chroma's keys have random parts.
@@ -258,7 +261,7 @@ func TestBucketRefusedHosts(t *testing.T) {
 
 // TestBucketSilent: a store that accepts and says nothing holds up no call, nor the other check.
 func TestBucketSilent(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	checker := newChecker(t, nil, func(_ *checks.Environment, limits *checks.Limits) {
 		limits.Patience, limits.Bound = 50*time.Millisecond, 3*time.Second
 	})

@@ -10,6 +10,8 @@ import (
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/decider/distributed"
+	"github.com/function-chroma/function-chroma/test/support/level"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // tables has the columns of Chroma's migration that the function reads.
@@ -23,6 +25,7 @@ CREATE TABLE collections (id text, name text DEFAULT 'books', database_id text D
 	log_position bigint DEFAULT 20, version_file_name text, created_at timestamp DEFAULT '2022-01-01')`
 
 func testCatalog(t *testing.T, postgres postgresServer) {
+	skip.Below(t, level.Merge)
 	const id, other = "fb053487-7ba2-4a33-81c5-3339d662fd6e", "00000000-7ba2-4a33-81c5-3339d662fd6e"
 	store := endpoint("http", "127.0.0.1", startStore(t))
 	postgres.exec(t, "sysdb", tables)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/function/decider/distributed"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/level"
 )
 
 func (s postgresServer) target(database string) *distributed.PostgresTarget {
@@ -24,7 +25,7 @@ func (s postgresServer) target(database string) *distributed.PostgresTarget {
 // bucketWith one object. The build of the S3 server takes minutes, so the quick tests get only its three answers.
 func bucketWith(t *testing.T, key string) http.Handler {
 	t.Helper()
-	if !testing.Short() {
+	if level.Includes(level.Merge) {
 		store := &url.URL{Scheme: "http", Host: address("127.0.0.1", startStore(t))}
 		putObject(t, store.String(), "chroma-storage", key)
 		return httputil.NewSingleHostReverseProxy(store)

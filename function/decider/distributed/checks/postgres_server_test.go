@@ -15,6 +15,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -61,7 +62,7 @@ func startPostgres(t *testing.T, authority authority) postgresServer {
 
 func postgresBinaries(t *testing.T) string {
 	t.Helper()
-	skip.NeedsProgram(t)
+	skip.Below(t, level.Quick)
 	if found, _ := filepath.Glob("/usr/lib/postgresql/*/bin/initdb"); len(found) > 0 {
 		return filepath.Dir(found[len(found)-1])
 	}

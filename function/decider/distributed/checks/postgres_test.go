@@ -13,6 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/decider/distributed"
 	"github.com/function-chroma/function-chroma/function/decider/distributed/checks"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -171,7 +172,7 @@ func TestPostgres(t *testing.T) {
 
 // TestPostgresSilent: a port that accepts and says nothing holds up no call. The answer comes with a later one.
 func TestPostgresSilent(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	checker := newChecker(t, nil, func(_ *checks.Environment, limits *checks.Limits) {
 		limits.Patience, limits.Bound = 50*time.Millisecond, 3*time.Second
 	})

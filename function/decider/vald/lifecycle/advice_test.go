@@ -8,6 +8,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/model"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -20,7 +21,7 @@ func firstCommands(of finding.Finding, count int) (lines []string) {
 }
 
 func TestAdviceKeepsServingVald(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	const find = "kubectl get pods -A -l app.kubernetes.io/instance="
 	for name, tc := range map[string]struct {
 		keepsOld    bool

@@ -10,12 +10,13 @@ import (
 
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestCompletedMeansDeployed: the Vald Helm Operator has to report that it has deployed every ValdRelease.
 func TestCompletedMeansDeployed(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	condition := func(kind, status, reason, message string) any {
 		return map[string]any{"type": kind, "status": status, "reason": reason, "message": message}
 	}

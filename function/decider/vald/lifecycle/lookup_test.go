@@ -9,11 +9,12 @@ import (
 	"github.com/function-chroma/function-chroma/function/decider/vald/values"
 	"github.com/function-chroma/function-chroma/function/shared/protocol"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestNewIDHoldsOnlyInSameCluster(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	// A written is one state of the ValdRelease that the new Object had at any time.
 	type written struct {
 		Dimension int64

@@ -13,13 +13,14 @@ import (
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestRandomChanges of the spec, the settings and the objects, with slow providers and operators. No reconciliation deletes the last Vald
 // that is deployed, changes an object of another owner, or removes a condition. At the end exactly the wanted resources exist.
 func TestRandomChanges(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.All)
 	rapid.Check(t, func(t *rapid.T) {
 		c := newCrossplane(object())
 		c.RefsRaiseGeneration = true

@@ -11,6 +11,7 @@ import (
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -92,7 +93,7 @@ func TestNewClusterIsProgressing(t *testing.T) {
 
 // TestFailureKeepsValdReleases: nothing is written or deleted until the cause is fixed. Then the spec takes effect.
 func TestFailureKeepsValdReleases(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	cases := map[string]struct {
 		reason string
 		change func(*crossplane)

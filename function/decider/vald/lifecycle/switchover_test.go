@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -143,7 +144,7 @@ func TestSwitchAwaitsConfirmation(t *testing.T) {
 
 // TestRemovalNeedsNoConfirmation: no new Vald replaces the old one.
 func TestRemovalNeedsNoConfirmation(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	removed := edited(func(v *valdv1.ValdOperatorRelease) {
 		v.Spec.Infrastructure[0].Clusters = v.Spec.Infrastructure[0].Clusters[:1]
 	})
@@ -205,7 +206,7 @@ func TestSwitchImmediately(t *testing.T) {
 
 // TestUnreachableOldClusterIsNamed, and its Vald is deleted when the cluster can be reached again.
 func TestUnreachableOldClusterIsNamed(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	c := newCrossplane(object())
 	c.Settings.Vald.DeliverObjects = true
 	step := func() string {
@@ -231,7 +232,7 @@ func TestUnreachableOldClusterIsNamed(t *testing.T) {
 
 // TestTwoIDsOfOneCluster: the old Object is deleted without the ValdRelease, which the new Object has.
 func TestTwoIDsOfOneCluster(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	c := newCrossplane(object())
 	c.Settings.Vald.DeliverObjects = true
 	c.clusters.alias["new"] = "id-green-a"
@@ -294,7 +295,7 @@ func TestRevertedSwitchAwaitsConfirmation(t *testing.T) {
 
 // TestConfirmationHoldsForOneSwitch: the user reverts the switch before the function can delete the old Vald.
 func TestConfirmationHoldsForOneSwitch(t *testing.T) {
-	skip.Variant(t)
+	skip.Below(t, level.Merge)
 	c := newCrossplane(object())
 	c.Settings.Vald.DeliverObjects = true
 	move := func(id string) string {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/transfer"
 	"github.com/function-chroma/function-chroma/test/support/golden"
+	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -36,7 +37,7 @@ func must(t *testing.T, err error) {
 
 // UPDATE=1 writes the file.
 func TestServersAnswerAsObserved(t *testing.T) {
-	skip.Slow(t)
+	skip.Below(t, level.Merge)
 	address := os.Getenv("CHROMA_DISTRIBUTED_URL")
 	if address == "" {
 		skip.CannotRunf(t, "Set CHROMA_DISTRIBUTED_URL to the frontend of a distributed Chroma without tokens")

@@ -1,0 +1,5 @@
+package v1beta1
+
+import "github.com/function-chroma/function-chroma/test/support/level"
+
+var _ = level.Package(level.Merge)

@@ -1,0 +1,5 @@
+package server
+
+import "github.com/function-chroma/function-chroma/test/support/level"
+
+var _ = level.Package(level.Merge)
