@@ -1,5 +1,7 @@
 package finding
 
+import "strconv"
+
 // A Case is a circumstance that decides whether a fix applies. It is a fact without a value: see Facts.Set.
 type Case string
 
@@ -46,13 +48,10 @@ const (
 	SpreadOverLostNode Case = "spread-over-lost-node"
 )
 
-// Set whether a case holds. With does not overrule either answer.
+// Set whether a case holds. Finding.With keeps this value.
 func (f Facts) Set(c Case, holds bool) {
-	f[string(c)] = map[bool]string{true: "true"}[holds]
+	f[string(c)] = strconv.FormatBool(holds)
 }
 
 // In returns the finding in a case, unless it already says whether the case holds.
 func (f Finding) In(c Case) Finding { return f.With(Facts{string(c): "true"}) }
-
-// NotIn is the opposite of In.
-func (f Finding) NotIn(c Case) Finding { return f.With(Facts{string(c): ""}) }

@@ -107,7 +107,7 @@ func (c ConditionType) described() Condition { return append(Conditions(), Condi
 // Meaning of a condition type. Empty: the type is unknown.
 func (c ConditionType) Meaning() string { return c.described().Meaning }
 
-// Fails says whether a condition has its effect. Without the log, nothing is lost yet, and the user may have chosen this.
+// Fails says whether a condition has its effect. LogIncomplete is no failure, because no data is lost yet.
 func (c ConditionType) Fails(status string, why Reason) bool {
 	return slices.Contains(c.described().failsWith, status) && why != LogIncomplete
 }

@@ -130,7 +130,7 @@ func (f Finding) MessageForFile() string {
 func (f Finding) Fixes() []Fix { return f.fixes(Lookup(f.Reason).Fixes) }
 
 func (f Finding) fixes(all []Fix) (fixes []Fix) {
-	lacks := func(c Case) bool { return f.Facts[string(c)] == "" }
+	lacks := func(c Case) bool { return f.Facts[string(c)] == "" || f.Facts[string(c)] == "false" }
 	for _, fix := range all {
 		applies := !slices.ContainsFunc(fix.When, lacks) && lacks(fix.Unless)
 		fill := func(text string) string {

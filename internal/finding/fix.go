@@ -28,7 +28,9 @@ func (f Fix) String() string {
 	return f.Purpose + ": " + f.Line()
 }
 
-// InFile returns the fix for an object that is only in a file. It is a released name.
+// InFile returns the fix for an object that is only in a file.
+//
+// Deprecated: Use ForFile.
 func (f Fix) InFile() string { return cmp.Or(f.ForFile, f.String()) }
 
 // andThen joins commands that end a problem only together. The shell stops at the first one that fails.
@@ -76,7 +78,6 @@ func (f Fix) then(next Fix) Fix {
 func (f Fix) when(all ...Case) Fix         { f.When = all; return f }
 func (f Fix) unless(c Case) Fix            { f.Unless = c; return f }
 func (f Fix) forFile(end string) Fix       { f.ForFile = f.Purpose + end; return f }
-func (f Fix) inFile(advice string) Fix     { f.ForFile = advice; return f }
 func (f Fix) inGeneral(purpose string) Fix { f.General = purpose; return f }
 
 const editTheFile = ", edit the file."

@@ -41,9 +41,15 @@ func pattern(template string) string {
 }
 
 // Names says whether a message names an object, like Node a.
-func Names(message, kind, name string) bool { return strings.Contains(message, kind+" "+name+" ") }
+func Names(message, kind, name string) bool {
+	return regexp.MustCompile(regexp.QuoteMeta(kind+" "+name) + `[.,:]?(\s|$)`).MatchString(message)
+}
 
-// A Phrase tells a fact for which a released agent or function has no field. Never reword one.
+// Quotes says whether a text has the message of another condition, as its detail.
+func Quotes(text, message string) bool { return strings.Contains(text, message) }
+
+// A Phrase tells a fact for which a released agent or function has no field. Never reword one. Released functions
+// and plugins look for the first three too, so the agent still writes them.
 type Phrase string
 
 // Phrases, with the fields that have replaced them.
@@ -53,6 +59,7 @@ const (
 	SaysNotLatest      Phrase = "A restore of latest would stop and ask for an ID" // BackupStatus.NotLatest
 	SaysOnlyFiles      Phrase = "was made through the API"
 	SaysUnknownField   Phrase = "unknown field"
+	SaysUnknownCommand Phrase = "unexpected argument "
 	SaysRestored       Phrase = "Restored "
 	AdvisesCommand     Phrase = "kubectl "
 	AdvisesStatus      Phrase = "kubectl chroma status "

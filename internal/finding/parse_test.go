@@ -50,3 +50,13 @@ func TestEachEntryHasGeneralWording(t *testing.T) {
 		}
 	}
 }
+
+func TestNamesFindsWholeName(t *testing.T) {
+	for name, want := range map[string]bool{"r1": true, "r": false, "r1.5": false} {
+		for _, why := range []Reason{CompactPending, Compacting} {
+			if got := Names(New(why, Facts{"request": "r1"}).Message(), "request", name); got != want {
+				t.Errorf("%s names the request %s: want %t", why, name, want)
+			}
+		}
+	}
+}

@@ -120,9 +120,8 @@ func valdVolumes() []Entry {
 			inGeneral("The agents index or save only when they stop. A crash loses the vectors since their start."),
 		problem(VolumeTooSmall, on(VectorsSaved), "The agents request <memory> of memory, but a volume has only <size>. "+
 			"Once an index fills half of its volume, saves fail without an error.",
-			advise("Enlarge each PVC to at least <needed>.").then(do("To list them, in their cluster", "kubectl get pvc -l app=<agents> -n <namespace>")).
-				inGeneral("Enlarge each PVC to at least twice the memory. To list them, in their cluster").
-				inFile("Raise spec.agent.persistentVolume.size in the overlay to at least <needed> before you create this Vald.")).
+			Fix{Purpose: "Enlarge each PVC to at least <needed>.", ForFile: "Raise spec.agent.persistentVolume.size in the overlay before you create this Vald."}.then(do("To list them, in their cluster", "kubectl get pvc -l app=<agents> -n <namespace>")).
+				inGeneral("Enlarge each PVC to at least twice the memory. To list them, in their cluster")).
 			inGeneral("The agents request more memory than half of a volume. Once an index fills half of its volume, saves fail without an error.").
 			because("A volume holds the last two saves."),
 		problem(IndexNotRecorded, on(VectorsSaved), "These PVCs have no record of their index: <pvcs>. An agent deletes vectors of another dimension when it starts.",

@@ -2,6 +2,7 @@ package valdclient
 
 import (
 	"encoding/hex"
+	"errors"
 	"net"
 	"testing"
 
@@ -38,7 +39,15 @@ func answering(t *testing.T, answer string) *Client {
 func TestDecode(t *testing.T) {
 	ctx := t.Context()
 	get := func(c *Client) (any, error) { return c.GetObject(ctx, "a") }
-	list := func(c *Client) (any, error) { return c.ListObjects(ctx) }
+	list := func(c *Client) (any, error) {
+		var all []Vector
+		var failure error
+		err := c.EachObject(ctx, func(vector Vector) { all = append(all, vector) }, func(cause UnreadableError) { failure = cause })
+		if err = errors.Join(err, failure); err != nil {
+			return []Vector(nil), err
+		}
+		return all, nil
+	}
 	layout := func(c *Client) (any, error) { return c.Layout(ctx) }
 	for name, tc := range map[string]struct {
 		answer string

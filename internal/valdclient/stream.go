@@ -32,16 +32,6 @@ func (c *Client) EachObject(ctx context.Context, found func(Vector), unreadable 
 	}
 }
 
-// ListObjects returns what EachObject finds. It fails if the agent cannot read a vector.
-func (c *Client) ListObjects(ctx context.Context) (all []Vector, err error) {
-	var failure error
-	err = c.EachObject(ctx, func(vector Vector) { all = append(all, vector) }, func(cause UnreadableError) { failure = cause })
-	if err = errors.Join(err, failure); err != nil {
-		return nil, err
-	}
-	return all, nil
-}
-
 // GetObjects returns the vectors that an agent can read, in no order. The agent says "not found" also for a damaged vector.
 func (c *Client) GetObjects(ctx context.Context, ids []string) (all []Vector, err error) {
 	stream, err := c.api.StreamGetObject(ctx)

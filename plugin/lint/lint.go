@@ -72,13 +72,14 @@ func run(ctx context.Context, cluster *render.Cluster, predict func(manifest.Obj
 	return findings
 }
 
-// addTo earlier problems what a check finds. That replaces a warning about the same field: for example, a wrong schedule is
+// addTo earlier problems what a check finds. That replaces a warning with the same reason and field: for example, a wrong schedule is
 // only a warning until a CronJob uses it.
 func (c check) addTo(earlier []manifest.Problem, of subject) []manifest.Problem {
 	found := c.find(of)
 	for i, problem := range found {
 		found[i].Reason = cmp.Or(problem.Reason, c.reason)
-		earlier = slices.DeleteFunc(earlier, func(old manifest.Problem) bool { return old.Warning && old.Field != "" && old.Field == problem.Field })
+		isRepeated := func(old manifest.Problem) bool { return old.Reason == found[i].Reason && old.Field == problem.Field }
+		earlier = slices.DeleteFunc(earlier, func(old manifest.Problem) bool { return old.Warning && old.Field != "" && isRepeated(old) })
 	}
 	return append(earlier, found...)
 }

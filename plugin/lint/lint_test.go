@@ -54,3 +54,11 @@ func TestNoAdviceForFileHasCommand(t *testing.T) {
 		}
 	}
 }
+
+func TestErrorHidesNoOtherWarning(t *testing.T) {
+	invalid := strings.Replace(chromaWith("hibernate: false"), "demo", "A_", 1)
+	findings := lintOf(t, invalid+"---\n"+invalid)
+	if !slices.ContainsFunc(findings, func(f v1.Finding) bool { return f.Reason == string(finding.DuplicateObject) }) {
+		t.Errorf("want a warning of the duplicate, got %v", findings)
+	}
+}

@@ -42,7 +42,7 @@ func unsavedVectors(of subject) (problems []manifest.Problem) {
 }
 
 func wrongNodes(of subject) []manifest.Problem {
-	if settings := of.cluster.WrongNodes(of.Object); settings != "" && of.GetKind() == valdv1.Kind {
+	if settings, wrong := of.cluster.WrongNodes(of.Object); wrong && of.GetKind() == valdv1.Kind {
 		return warn(finding.Finding{Reason: finding.NodesNotVisible, Detail: "Set require_match to false in " + settings})
 	}
 	return nil

@@ -48,14 +48,16 @@ func unclearComposition(of subject) []manifest.Problem {
 	return doubts
 }
 
-// validators compile the rules of their kind once in a process.
-var validators = func() map[definition.Kind]func() (*validation.Validator, error) { //nolint:gochecknoglobals // They never change.
-	all := map[definition.Kind]func() (*validation.Validator, error){}
+// perKind computes a value once in a process for each kind, because that takes tens of milliseconds.
+func perKind[T any](compute func(definition.Kind) (T, error)) map[definition.Kind]func() (T, error) {
+	all := map[definition.Kind]func() (T, error){}
 	for _, kind := range definition.Kinds() {
-		all[kind] = sync.OnceValues(func() (*validation.Validator, error) { return validation.New(kind) })
+		all[kind] = sync.OnceValues(func() (T, error) { return compute(kind) })
 	}
 	return all
-}()
+}
+
+var validators, definitions = perKind(validation.New), perKind(definition.CustomResourceDefinition) //nolint:gochecknoglobals // They never change.
 
 // problemsOfComposite by the API server's own code.
 func problemsOfComposite(object manifest.Object, kind definition.Kind) ([]manifest.Problem, error) {
@@ -78,15 +80,12 @@ func problemsOfComposite(object manifest.Object, kind definition.Kind) ([]manife
 		return nil, err
 	}
 	var out []manifest.Problem
-	if len(unknown) > 0 {
-		crd, err := definition.CustomResourceDefinition(kind)
+	for _, field := range unknown {
+		crd, err := definitions[kind]()
 		if err != nil {
 			return nil, err
 		}
-		fields := manifest.FieldsOf(crd.Spec.Versions[0].Schema.OpenAPIV3Schema)
-		for _, field := range unknown {
-			out = append(out, fields.Unknown(field))
-		}
+		out = append(out, manifest.FieldsOf(crd.Spec.Versions[0].Schema.OpenAPIV3Schema).Unknown(field))
 	}
 	sent := render.AsNew(object.Unstructured)
 	if object.GetKind() == chroma.KindXChroma {

@@ -87,13 +87,13 @@ func (c *composition) allowAnyNodes() {
 	}
 }
 
-// WrongNodes names the settings of an object if they require Nodes in Crossplane's cluster, and deliver Vald to other clusters.
-func (s *Cluster) WrongNodes(object manifest.Object) (settings string) {
+// WrongNodes names the settings of an object, and says whether they require Nodes in Crossplane's cluster, and deliver Vald to other clusters.
+func (s *Cluster) WrongNodes(object manifest.Object) (settings string, wrong bool) {
 	chosen, _ := s.CompositionOf(object)
 	if _, replaces := chosen.input["vald"]; !replaces {
 		chosen = s.installation
 	}
-	return map[bool]string{true: chosen.String()}[chosen.checksWrongNodes]
+	return chosen.String(), chosen.checksWrongNodes
 }
 
 // composedKind is the kind that a Composition for the object names: for a claim, XChroma.

@@ -3,7 +3,6 @@ package status
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -110,7 +109,7 @@ func (p printer) list(title string, s v1.Status, conditions []v1.Condition) {
 		if !p.isVerbose() { // The next steps have the commands of the problems.
 			condition.Message = withoutCommand(condition)
 		}
-		isInHeadline := condition.Reason == s.Attention || strings.Contains(p.headline, condition.Message) // It can quote another condition.
+		isInHeadline := condition.Reason == s.Attention || finding.Quotes(p.headline, condition.Message)
 		if condition.Message != "" && (p.isVerbose() || !isInHeadline) {
 			p.text("    ", condition.Message)
 		}

@@ -54,64 +54,64 @@ func isCutOff(conditions []v1.Condition) bool {
 // failed returns the condition of a type if it has failed.
 func (s situation) failed(kind finding.ConditionType) v1.Condition {
 	condition := s.condition(kind)
-	return only(kind.Fails(condition.Status, finding.Reason(condition.Reason)), condition)
+	return conditionIf(kind.Fails(condition.Status, finding.Reason(condition.Reason)), condition)
 }
 
 func (s situation) has(kind finding.ConditionType, why finding.Reason) bool {
 	return s.condition(kind).Reason == string(why)
 }
 
-func only(applies bool, condition v1.Condition) v1.Condition {
+func conditionIf(applies bool, condition v1.Condition) v1.Condition {
 	if applies {
 		return condition
 	}
 	return v1.Condition{}
 }
 
-// own is a finding of the plugin, as a condition without a type.
-func own(applies bool, why finding.Reason, detail string) v1.Condition {
-	return only(applies, v1.Condition{Reason: string(why), Finding: finding.Finding{Reason: why, Detail: detail}})
+// findingIf returns a finding of the plugin, as a condition without a type.
+func findingIf(applies bool, why finding.Reason, detail string) v1.Condition {
+	return conditionIf(applies, v1.Condition{Reason: string(why), Finding: finding.Finding{Reason: why, Detail: detail}})
 }
 
 // ofCrossplane come first: while Crossplane does not reconcile an object, all of its conditions can be old.
 func (s situation) ofCrossplane() []v1.Condition {
 	notSynced := s.failed(finding.Synced)
 	return []v1.Condition{
-		own(s.deleting, finding.Deleting, ""),
-		own(s.paused, finding.Paused, ""),
-		own(s.machinery == finding.FunctionMissing, finding.FunctionMissing, ""),
+		findingIf(s.deleting, finding.Deleting, ""),
+		findingIf(s.paused, finding.Paused, ""),
+		findingIf(s.machinery == finding.FunctionMissing, finding.FunctionMissing, ""),
 		// The function can have a Pod on the same Node.
-		only(s.has(finding.ServerReady, finding.NodeLost), s.failed(finding.ServerReady)),
-		own(s.machinery == finding.FunctionDown, finding.FunctionDown, ""),
-		own(notSynced.Type != "" && s.machinery == finding.CompositionMissing, finding.CompositionMissing, notSynced.Message),
-		own(s.replaced, finding.ObjectReplaced, ""),
-		own(notSynced.Type != "", finding.NotSynced, notSynced.Message),
+		conditionIf(s.has(finding.ServerReady, finding.NodeLost), s.failed(finding.ServerReady)),
+		findingIf(s.machinery == finding.FunctionDown, finding.FunctionDown, ""),
+		findingIf(notSynced.Type != "" && s.machinery == finding.CompositionMissing, finding.CompositionMissing, notSynced.Message),
+		findingIf(s.replaced, finding.ObjectReplaced, ""),
+		findingIf(notSynced.Type != "", finding.NotSynced, notSynced.Message),
 	}
 }
 
-// before returns the exceptions to the order of the conditions: what matters more than a failure of this type.
-func (s situation) before(kind finding.ConditionType) []v1.Condition {
+// outranking returns the exceptions to the order of the conditions: what matters more than a failure of this type.
+func (s situation) outranking(kind finding.ConditionType) []v1.Condition {
 	server, gateway := s.condition(finding.ServerReady), s.condition(finding.GatewayReady)
 	isVald := s.condition(finding.ValdCompleted).Type != ""
 	switch kind {
 	case finding.WaitingClusterCreate: // A new Vald is not deployed, and a new server does not start, until the restore has found its backup.
 		blocks := s.has(finding.DataRestored, finding.RestoreBlocked) && !s.has(finding.ServerReady, finding.RestoreNeedsAgent)
 		delaysVald := !s.has(finding.DataRestored, finding.RestoreWaiting) && s.condition(kind).Type != ""
-		return []v1.Condition{only(blocks || delaysVald, s.failed(finding.DataRestored))}
+		return []v1.Condition{conditionIf(blocks || delaysVald, s.failed(finding.DataRestored))}
 	case finding.ServerReady:
-		return []v1.Condition{only(s.failsOnDamage(), s.failed(finding.DataIntact))}
+		return []v1.Condition{conditionIf(s.failsOnDamage(), s.failed(finding.DataIntact))}
 	case finding.DataRestored:
 		return []v1.Condition{
-			only(s.cutOff && gateway.Status != statusTrue, gateway),
-			only(s.has(finding.ServerReady, finding.ValdNotObserved) && s.condition(finding.Ready).Status != statusTrue, server),
-			own(server.Type == "" && !isVald, finding.NotReconciled, ""),
+			conditionIf(s.cutOff && gateway.Status != statusTrue, gateway),
+			conditionIf(s.has(finding.ServerReady, finding.ValdNotObserved) && s.condition(finding.Ready).Status != statusTrue, server),
+			findingIf(server.Type == "" && !isVald, finding.NotReconciled, ""),
 			// The server still serves. This is the last chance to copy the data.
-			only(s.has(finding.UpgradeBlocked, finding.PVCTerminating), s.failed(finding.UpgradeBlocked)),
+			conditionIf(s.has(finding.UpgradeBlocked, finding.PVCTerminating), s.failed(finding.UpgradeBlocked)),
 		}
 	case finding.DataIntact:
-		return []v1.Condition{own(s.behind, finding.NotReconciled, ""), own(s.incident, finding.DataVersionUnknown, "")}
+		return []v1.Condition{findingIf(s.behind, finding.NotReconciled, ""), findingIf(s.incident, finding.DataVersionUnknown, "")}
 	case finding.Indexing: // Vald answers without its index manager, and during an update.
-		return []v1.Condition{only(isVald && !fine(server), server)}
+		return []v1.Condition{conditionIf(isVald && !fine(server), server)}
 	}
 	return nil
 }
@@ -121,7 +121,7 @@ func (s situation) before(kind finding.ConditionType) []v1.Condition {
 func (s situation) attention() (found v1.Condition, serves bool) {
 	candidates := s.ofCrossplane()
 	for _, known := range finding.Conditions() {
-		candidates = append(append(candidates, s.before(known.Type)...), only(known.Effect != finding.Warns, s.failed(known.Type)))
+		candidates = append(append(candidates, s.outranking(known.Type)...), conditionIf(known.Effect != finding.Warns, s.failed(known.Type)))
 		if at := slices.IndexFunc(candidates, func(c v1.Condition) bool { return c.Status+c.Reason != "" }); at >= 0 {
 			return candidates[at], known.Effect != finding.Stops
 		}

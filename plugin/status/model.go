@@ -89,7 +89,7 @@ func judge(v *live.View, out *Model, conditions []v1.Condition) {
 			out.problem = server.Message
 		}
 	}
-	out.tell("")
+	out.Headline = strings.TrimSpace(out.runs + " " + out.problem)
 	if attention.Reason == "" {
 		return
 	}

@@ -22,6 +22,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/function/decider/vald/values"
 	"github.com/function-chroma/function-chroma/internal/valdclient"
+	"github.com/function-chroma/function-chroma/test/support/valdagent"
 )
 
 // call connects to the server in a Pod.
@@ -78,7 +79,7 @@ func (s *valdScene) insert(pods ...corev1.Pod) {
 func (s *valdScene) stored(pod corev1.Pod) (vectors []valdclient.Vector) {
 	s.Helper()
 	if err := s.call(pod, func(ctx context.Context, agent *valdclient.Client) (err error) {
-		vectors, err = agent.ListObjects(ctx)
+		vectors, err = valdagent.Vectors(ctx, agent)
 		return err
 	}); err != nil {
 		s.Fatalf("cannot list the vectors of %s: %v", pod.Name, err)

@@ -21,6 +21,7 @@ import (
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
+	"github.com/function-chroma/function-chroma/test/support/valdagent"
 )
 
 func TestReleasesHaveExports(t *testing.T) {
@@ -72,7 +73,7 @@ func TestValdExportRestoresWhole(t *testing.T) {
 		restarted, err := valdclient.New(startAgent()) // It has only what the restore has saved.
 		must(t, err)
 		defer restarted.Close()
-		got, err := restarted.ListObjects(t.Context())
+		got, err := valdagent.Vectors(t.Context(), restarted)
 		must(t, err)
 		byID := cmpopts.SortSlices(func(a, b valdclient.Vector) bool { return a.ID < b.ID })
 		if diff := gocmp.Diff(then.Vald, got, byID); diff != "" {

@@ -58,8 +58,8 @@ func exceptions() map[string]exception {
 	}
 }
 
-// TestEachFieldReachesThePod finds a new field that would leave a running Pod unchanged, or keep a refused Pod from going back.
-func TestEachFieldReachesThePod(t *testing.T) {
+// TestEachFieldReplacesThePod finds a new field that would leave a running Pod unchanged, or keep a refused Pod from going back.
+func TestEachFieldReplacesThePod(t *testing.T) {
 	unused := exceptions()
 	eachField(reflect.TypeFor[chroma.ChromaSpec](), nil, "", func(path string, indexes []int) {
 		want := exception{effect: effect{Replaces: true, GoesBack: true}}

@@ -120,8 +120,15 @@ func TestProtectionIsPromisedOnlyIfTrue(t *testing.T) {
 			want: "False DatabaseDamaged", says: "Page 5 is never used. To find a backup from before the damage: kubectl chroma backup list demo",
 			change: func(a *assessment) { a.chroma.Spec.Backup = &chroma.Backup{} },
 		},
-		"DamagedWithoutBackups":   {reason: "Nothing can be restored.", report: `{"state":"DatabaseDamaged"}`, want: "False DatabaseDamaged", says: "create demo-rescued"},
-		"DamagedCopy":             {reason: "An older agent does not learn of it.", report: checked, change: damagedCopy(3), want: "Unknown NotChecked", says: "kubectl chroma repair demo"},
+		"DamagedWithoutBackups": {reason: "Nothing can be restored.", report: `{"state":"DatabaseDamaged"}`, want: "False DatabaseDamaged", says: "create demo-rescued"},
+		"DamagedCopy":           {reason: "An older agent does not learn of it.", report: checked, change: damagedCopy(3), want: "Unknown NotChecked", says: "kubectl chroma repair demo"},
+		"DamagedCopyAsField": {
+			reason: "The wording does not matter.", report: checked, want: "Unknown NotChecked", says: "kubectl chroma repair demo",
+			change: func(a *assessment) {
+				damagedCopy(3)(a)
+				a.memory.backups.Failure.Message, a.memory.backups.Failure.Damaged = "other words", true
+			},
+		},
 		"DamagedCopyOfEarlierPod": {reason: "A repair or a restore has followed.", report: checked, change: damagedCopy(1), want: "True Intact", promised: true},
 		"ProxyAlone": {
 			reason: "The proxy cannot end to report a change.", report: checked, want: "True Intact", promised: true, says: "only after its next start",

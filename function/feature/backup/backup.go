@@ -278,7 +278,7 @@ func (b Backups) finding(in feature.Input, server Server, last Attempts) finding
 		found.Detail = server.Delay
 	}
 	if found.Reason == finding.BackupIncomplete && !server.LacksVectors {
-		found = found.NotIn(finding.RestartCompletesLog) // The log is complete again, so a restart is no fix.
+		found.Facts.Set(finding.RestartCompletesLog, false) // The log is complete again, so a restart is no fix.
 	}
 	if server.LacksVectors && found.Level() != finding.Problem {
 		return finding.New(finding.BackupNeedsLog, nil)

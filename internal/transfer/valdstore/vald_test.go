@@ -20,6 +20,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/transfer"
 	"github.com/function-chroma/function-chroma/internal/valdclient"
 	"github.com/function-chroma/function-chroma/test/e2e/vald/standin"
+	"github.com/function-chroma/function-chroma/test/support/valdagent"
 )
 
 // A vald runs on this machine.
@@ -251,7 +252,7 @@ func (v *vald) savedCopies() map[string]int {
 	copies := map[string]int{}
 	for _, agent := range v.agents {
 		agent.crash()
-		vectors, err := agent.ListObjects(v.Context())
+		vectors, err := valdagent.Vectors(v.Context(), agent.Client)
 		v.must(err)
 		for _, vector := range vectors {
 			copies[vector.ID]++

@@ -456,12 +456,15 @@ func TestReturnToEmptiedVolumeSavesNothing(t *testing.T) {
 
 func TestReplaceClaimsNoDoubtfulLatest(t *testing.T) {
 	skip.Below(t, level.Merge)
-	r := newReplacing(t, "backup")
-	r.fault = func(_ http.ResponseWriter, request *http.Request) bool {
-		if strings.HasSuffix(request.URL.Path, "/chromas/demo") && live.RestoreOf(r.demo()) != nil {
-			set("Chroma", "demo", "{status: {backup: {snapshot: cccc, message: "+string(finding.SaysNotLatest)+"}}}")(r.Server)
+	// A released agent says it only in words.
+	for _, says := range []string{"message: " + string(finding.SaysNotLatest), "notLatest: true, message: Use an ID"} {
+		r := newReplacing(t, "backup")
+		r.fault = func(_ http.ResponseWriter, request *http.Request) bool {
+			if strings.HasSuffix(request.URL.Path, "/chromas/demo") && live.RestoreOf(r.demo()) != nil {
+				set("Chroma", "demo", "{status: {backup: {snapshot: cccc, "+says+"}}}")(r.Server)
+			}
+			return false
 		}
-		return false
+		r.do(replaceDemo, exit.Unhealthy, "Restored the files.", " an ID")
 	}
-	r.do(replaceDemo, exit.Unhealthy, "Restored the files.", "ask for an ID")
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/function-chroma/function-chroma/test/support/fixture"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
+	"github.com/function-chroma/function-chroma/test/support/valdagent"
 )
 
 // addGreen adds the Vald of vald-saved in the namespace green.
@@ -181,7 +182,7 @@ func deliveredTo(t *testing.T, name string) (objects []*unstructured.Unstructure
 func (c valdCluster) firstNumbers(t *testing.T) map[string]float32 {
 	numbers := map[string]float32{}
 	for _, agent := range c.agents {
-		vectors, err := agent.ListObjects(t.Context())
+		vectors, err := valdagent.Vectors(t.Context(), agent)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -19,6 +18,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/plugin/job"
 	"github.com/function-chroma/function-chroma/plugin/live"
@@ -41,7 +41,7 @@ func fromPostgres(ctx context.Context, client *cluster.Client, of *live.View, im
 	}
 	object := newJob(of, sysdb, agent)
 	document, err := job.Ask(ctx, client, object, container)
-	if err != nil && strings.Contains(err.Error(), "unexpected argument "+arguments.CommandTenants) {
+	if err != nil && (finding.SaysUnknownCommand + arguments.CommandTenants).In(err.Error()) {
 		err = fmt.Errorf("the agent in image %s is too old. Upgrade function-chroma, or use --agent-image", agent.Image)
 	}
 	if err != nil {

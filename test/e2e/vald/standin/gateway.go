@@ -12,6 +12,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/function-chroma/function-chroma/internal/valdclient"
+	"github.com/function-chroma/function-chroma/test/support/valdagent"
 )
 
 // A Gateway calls the agents. Only its correction moves vectors between them.
@@ -121,7 +122,7 @@ func (g Gateway) Save(ctx context.Context) error {
 func (g Gateway) Correct(ctx context.Context) error {
 	vectors, holders := map[string]valdclient.Vector{}, map[string][]string{}
 	err := g.each(ctx, func(ctx context.Context, address string, agent *valdclient.Client) error {
-		listed, err := agent.ListObjects(ctx)
+		listed, err := valdagent.Vectors(ctx, agent)
 		for _, vector := range listed {
 			vectors[vector.ID], holders[vector.ID] = vector, append(holders[vector.ID], address)
 		}
