@@ -5,8 +5,7 @@ type Reason string
 
 // Reasons, in the order of the table. An entry there names the conditions that can have its reason.
 const (
-	// The server of a single node, in singlenode.go.
-	PodReady              Reason = "PodReady"
+	PodReady              Reason = "PodReady" // The server of a single node, in singlenode.go.
 	PodStarting           Reason = "PodStarting"
 	PodNotReady           Reason = "PodNotReady"
 	PodTerminating        Reason = "PodTerminating"
@@ -52,8 +51,7 @@ const (
 	StorageNotGrown       Reason = "StorageNotGrown"
 	StorageFixed          Reason = "StorageFixed"
 
-	// Its volume, in volume.go and history.go.
-	Intact              Reason = "Intact"
+	Intact              Reason = "Intact" // Its volume, in volume.go and history.go.
 	IndexRebuilt        Reason = "IndexRebuilt"
 	IndexNotBuilt       Reason = "IndexNotBuilt"
 	IndexDamaged        Reason = "IndexDamaged"
@@ -78,8 +76,7 @@ const (
 	CompactUnsupported  Reason = "CompactUnsupported"
 	CompactFailed       Reason = "CompactFailed"
 
-	// Backups and restores, in backup.go, loss.go, continuous.go and restore.go.
-	BackupSucceeded         Reason = "BackupSucceeded"
+	BackupSucceeded         Reason = "BackupSucceeded" // Backups and restores, in backup.go, loss.go, continuous.go and restore.go.
 	BackupPending           Reason = "BackupPending"
 	BackupFailed            Reason = "BackupFailed"
 	BackupIncomplete        Reason = "BackupIncomplete"
@@ -119,8 +116,7 @@ const (
 	KeptData                Reason = "KeptData"
 	BackupHeld              Reason = "BackupHeld"
 
-	// The gateway, in gateway.go.
-	GatewayAvailable     Reason = "GatewayAvailable"
+	GatewayAvailable     Reason = "GatewayAvailable" // The gateway, in gateway.go.
 	GatewayStarting      Reason = "GatewayStarting"
 	GatewayBudgetPending Reason = "GatewayBudgetPending"
 	GatewayInvalid       Reason = "GatewayInvalid"
@@ -133,8 +129,7 @@ const (
 	GatewayStopping      Reason = "GatewayStopping"
 	GatewayDisabled      Reason = "GatewayDisabled"
 
-	// Images and the data that they open, in data.go.
-	VersionAllowed         Reason = "VersionAllowed"
+	VersionAllowed         Reason = "VersionAllowed" // Images and the data that they open, in data.go.
 	DowngradeAllowed       Reason = "DowngradeAllowed"
 	ProductChangeAllowed   Reason = "ProductChangeAllowed"
 	UntestedUpgradeAllowed Reason = "UntestedUpgradeAllowed"
@@ -156,8 +151,7 @@ const (
 	UnknownProduct         Reason = "UnknownProduct"
 	ProductMismatch        Reason = "ProductMismatch"
 
-	// Distributed Chroma, in distributed.go and components.go.
-	ComponentsReady           Reason = "ComponentsReady"
+	ComponentsReady           Reason = "ComponentsReady" // Distributed Chroma, in distributed.go and components.go.
 	ComponentsStarting        Reason = "ComponentsStarting"
 	IPv6Unsupported           Reason = "IPv6Unsupported"
 	FoundationPending         Reason = "FoundationPending"
@@ -220,8 +214,7 @@ const (
 	SettingsCurrent           Reason = "SettingsCurrent"
 	DependsOnOneNode          Reason = "DependsOnOneNode"
 
-	// Vald, in the files vald*.go.
-	Progressing           Reason = "Progressing"
+	Progressing           Reason = "Progressing" // Vald, in the files vald*.go.
 	Pending               Reason = "Pending"
 	Succeeded             Reason = "Succeeded"
 	Failed                Reason = "Failed"
@@ -268,8 +261,7 @@ const (
 	AgentLostIndex        Reason = "AgentLostIndex"
 	AgentStartedEmpty     Reason = "AgentStartedEmpty"
 
-	// The installation, in definition.go and crossplane.go.
-	DefinitionOlder    Reason = "DefinitionOlder"
+	DefinitionOlder    Reason = "DefinitionOlder" // The installation, in definition.go and crossplane.go.
 	StatusDeclared     Reason = "StatusDeclared"
 	Deleting           Reason = "Deleting"
 	Paused             Reason = "Paused"
@@ -280,8 +272,7 @@ const (
 	NotSynced          Reason = "NotSynced"
 	NotReconciled      Reason = "NotReconciled"
 
-	// Files, in lint.go.
-	FileUnreadable     Reason = "FileUnreadable"
+	FileUnreadable     Reason = "FileUnreadable" // Files, in lint.go.
 	PartIgnored        Reason = "PartIgnored"
 	SettingsAssumed    Reason = "SettingsAssumed"
 	InvalidObject      Reason = "InvalidObject"

@@ -44,8 +44,8 @@ func valdPhases() []Entry {
 		problem(SwitchUnconfirmed, on(SwitchPending), "The new Valds may not have the whole index yet. These old Valds still run: <clusters>.",
 			annotateVald("When a copy has verified the new Valds, and no client uses the old ones, delete them", valdv1.AnnotationConfirmSwitch+"=<ids>"),
 			do("To copy and verify the vectors before that",
-														"kubectl chroma copy vor/<name> vor/<name> -n <namespace> --source-context OLD --target-context NEW")).
-			inGeneral("The new Valds may not have the whole index yet. Some old Valds still run."). //nolint:dupword // Both sides.
+				"kubectl chroma copy vor/<name> vor/<name> -n <namespace> --source-context OLD --target-context NEW")). //nolint:dupword // Both sides.
+			inGeneral("The new Valds may not have the whole index yet. Some old Valds still run.").
 			because("An old Vald stays until you confirm the switch, because the function cannot see whether the new Vald has all vectors."),
 		waiting(SuccessorNotDeployed, on(SwitchPending), "These old Valds stay until the new ones are ready: <clusters>.",
 			annotateVald("To delete the old Valds now, even if clients use them", valdv1.AnnotationSwitchImmediately+"=true")).

@@ -112,8 +112,9 @@ func (s situation) outranking(kind finding.ConditionType) []v1.Condition {
 		return []v1.Condition{findingIf(s.behind, finding.NotReconciled, ""), findingIf(s.incident, finding.DataVersionUnknown, "")}
 	case finding.Indexing: // Vald answers without its index manager, and during an update.
 		return []v1.Condition{conditionIf(isVald && !fine(server), server)}
+	default:
+		return nil
 	}
-	return nil
 }
 
 // attention is what a user has to know first, and whether the object serves all the same. Its reason is empty when

@@ -126,7 +126,7 @@ func TestProtectionIsPromisedOnlyIfTrue(t *testing.T) {
 			reason: "The wording does not matter.", report: checked, want: "Unknown NotChecked", says: "kubectl chroma repair demo",
 			change: func(a *assessment) {
 				damagedCopy(3)(a)
-				a.memory.backups.Failure.Message, a.memory.backups.Failure.Damaged = "other words", true
+				a.memory.stored.BackupFailure.Message, a.memory.stored.BackupFailure.Damaged = "other words", true
 			},
 		},
 		"DamagedCopyOfEarlierPod": {reason: "A repair or a restore has followed.", report: checked, change: damagedCopy(1), want: "True Intact", promised: true},

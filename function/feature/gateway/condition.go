@@ -92,7 +92,8 @@ func (d decision) podTrouble() string {
 			return fmt.Sprintf("Pod %s has not reached the server.", pod.Name)
 		}
 	}
-	if reachable && workload.DeploymentCondition(seen.deployment, appsv1.DeploymentProgressing).Status == corev1.ConditionFalse {
+	progress := workload.DeploymentCondition(seen.deployment, appsv1.DeploymentProgressing)
+	if reachable && progress.Status == corev1.ConditionFalse {
 		return "The rollout makes no progress."
 	}
 	return ""
