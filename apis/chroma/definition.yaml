@@ -65,8 +65,8 @@ spec:
         properties:
           spec:
             description: |-
-              ChromaSpec is the desired state. In mode distributed, the API server refuses affinity, hibernate, storage.history,
-              storage.keepLog, storage.metadata, storage.source and storage.tuning.
+              ChromaSpec is the desired state. In mode distributed, the API server refuses affinity, hibernate, maxMemory, storage.history,
+              storage.keepLog, storage.maxSize, storage.metadata, storage.source and storage.tuning.
               The fields access, backup, gateway, imagePullSecrets,
               podMetadata and serviceAccountName work there, and telemetry works with a profile. The other fields of a single-node
               Chroma have no effect there, and the condition FieldsIgnored lists them.
@@ -5760,6 +5760,20 @@ spec:
                 maxItems: 16
                 type: array
                 x-kubernetes-list-type: atomic
+              maxMemory:
+                anyOf:
+                - type: integer
+                - type: string
+                description: |-
+                  MaxMemory lets the memory of the server grow with its data, from resources.limits.memory up to this limit, like 8Gi. Each
+                  step doubles the limit and the request, and restarts the server. Not set: the memory does not change.
+                maxLength: 64
+                pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
+                x-kubernetes-int-or-string: true
+                x-kubernetes-validations:
+                - message: maxMemory must be a quantity above 0, like 8Gi
+                  rule: '!string(self).matches(''[eE][-+]?[0-9]{3}'') && isQuantity(string(self))
+                    && quantity(string(self)).isGreaterThan(quantity(''0''))'
               mode:
                 default: single-node
                 description: |-
@@ -5958,6 +5972,20 @@ spec:
                       lose records. The log needs about as much extra space as the vectors. Set false only for data that you can create again. A
                       change takes effect at the next restart of the server.
                     type: boolean
+                  maxSize:
+                    anyOf:
+                    - type: integer
+                    - type: string
+                    description: |-
+                      MaxSize lets the volume grow with its data, up to this size, like 100Gi. Each step doubles it. The StorageClass must allow
+                      expansion. Not set: the size does not change.
+                    maxLength: 64
+                    pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
+                    x-kubernetes-int-or-string: true
+                    x-kubernetes-validations:
+                    - message: maxSize must be a quantity above 0, like 100Gi
+                      rule: '!string(self).matches(''[eE][-+]?[0-9]{3}'') && isQuantity(string(self))
+                        && quantity(string(self)).isGreaterThan(quantity(''0''))'
                   metadata:
                     description: Metadata has labels and annotations for the PVC.
                       The keys of Argo CD, and those with which Kubernetes binds a
@@ -6417,6 +6445,19 @@ spec:
               reason: FieldValueForbidden
               rule: '!has(self.backup) || !has(self.storage) || !has(self.storage.keepLog)
                 || self.storage.keepLog'
+            - fieldPath: .storage.maxSize
+              message: 'maxSize is only for mode single-node: remove it'
+              reason: FieldValueForbidden
+              rule: self.mode != 'distributed' || !has(self.storage) || !has(self.storage.maxSize)
+            - fieldPath: .maxMemory
+              message: 'maxMemory is only for mode single-node: remove it'
+              reason: FieldValueForbidden
+              rule: self.mode != 'distributed' || !has(self.maxMemory)
+            - fieldPath: .maxMemory
+              message: 'maxMemory needs a limit to start from: set resources.limits.memory'
+              reason: FieldValueForbidden
+              rule: self.mode == 'distributed' || !has(self.maxMemory) || has(self.resources)
+                && has(self.resources.limits) && 'memory' in self.resources.limits
           status:
             description: ChromaStatus is the observed state.
             properties:
@@ -6939,6 +6980,27 @@ spec:
                 - snapshot
                 - time
                 type: object
+              lastKill:
+                description: LastKill is when the server last ran out of memory. It
+                  stays for an hour, or until the limit is raised.
+                properties:
+                  limit:
+                    anyOf:
+                    - type: integer
+                    - type: string
+                    description: 'Limit of the container. Zero: it had none, so its
+                      Node ran out of memory.'
+                    maxLength: 64
+                    pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
+                    x-kubernetes-int-or-string: true
+                  time:
+                    description: Time of the kill.
+                    format: date-time
+                    type: string
+                required:
+                - limit
+                - time
+                type: object
               lastReadySpec:
                 description: |-
                   LastReadySpec has the fields of the last spec whose Pod was ready, as JSON. If the API server refuses a new Pod, the
@@ -7171,6 +7233,37 @@ spec:
                 x-kubernetes-list-map-keys:
                 - role
                 x-kubernetes-list-type: map
+              sizes:
+                description: Sizes that the volume and the memory have now. Only a
+                  Chroma with spec.storage.maxSize or spec.maxMemory gets them.
+                properties:
+                  memory:
+                    anyOf:
+                    - type: integer
+                    - type: string
+                    description: Memory is the limit of the server.
+                    maxLength: 64
+                    pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
+                    x-kubernetes-int-or-string: true
+                  previousMemory:
+                    anyOf:
+                    - type: integer
+                    - type: string
+                    description: PreviousMemory is the limit that returns if the larger
+                      Pod cannot start. It is removed when that Pod has a Node.
+                    maxLength: 64
+                    pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
+                    x-kubernetes-int-or-string: true
+                  storage:
+                    anyOf:
+                    - type: integer
+                    - type: string
+                    description: Storage that the PVC requests. A PVC that replaces
+                      it gets this size too.
+                    maxLength: 64
+                    pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
+                    x-kubernetes-int-or-string: true
+                type: object
               stalledCollections:
                 description: StalledCollections are up to five collections whose indexing
                   stands still. Distributed only.
@@ -7282,6 +7375,42 @@ spec:
                   message:
                     description: Message with more details, like an error.
                     type: string
+                  needs:
+                    description: 'Needs of the server for space and memory. Not set:
+                      it has enough.'
+                    properties:
+                      fileSystem:
+                        description: FileSystem is the size that the volume had then.
+                          It can be a shared disk that is much larger than the PVC.
+                        format: int64
+                        type: integer
+                      full:
+                        description: 'Full: the server refuses additions and updates
+                          until the volume has room.'
+                        type: boolean
+                      indexLacksRoom:
+                        description: 'IndexLacksRoom: an index was not built, because
+                          it does not fit on the volume.'
+                        type: boolean
+                      memory:
+                        description: Memory that the server uses, or will use for
+                          its indexes. It is set only above 80 % of the limit.
+                        format: int64
+                        type: integer
+                      restartFreesMemory:
+                        description: 'RestartFreesMemory: deleted collections hold
+                          much of the memory.'
+                        type: boolean
+                      restartFreesSpace:
+                        description: 'RestartFreesSpace: the volume is full, and its
+                          indexes have many deleted vectors.'
+                        type: boolean
+                      size:
+                        description: Size that the volume should get. The agent last
+                          raised it when two thirds of the volume were used.
+                        format: int64
+                        type: integer
+                    type: object
                   restart:
                     description: 'Restart: the agent asks the function to replace
                       the Pod, because the server has stalled. It asks once for each

@@ -29,6 +29,7 @@ const (
 	FreePVC        Case = "free-pvc"
 	UnboundPVC     Case = "unbound-pvc"     // It has never had a volume.
 	ReplacingPVC   Case = "replacing-pvc"   // It is the new one of restore --replace.
+	FixedPVC       Case = "fixed-pvc"       // Its StorageClass cannot expand it.
 	ReplaceablePVC Case = "replaceable-pvc" // Its disk may be lost, and a backup could replace it.
 )
 
@@ -37,6 +38,8 @@ const (
 	HasTokens          Case = "has-tokens"
 	LacksTokens        Case = "tokens-secret" // The fact is the name of the missing Secret.
 	InvalidName        Case = "invalid-name"
+	HasCeiling         Case = "has-ceiling" // The size in question may grow.
+	LacksRoom          Case = "lacks-room"  // An index does not fit on the volume.
 	LogNotKept         Case = "log-not-kept"
 	NoProfile          Case = "no-profile"
 	ServerKept         Case = "server-kept" // The function does not restart a stalled server.

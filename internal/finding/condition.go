@@ -14,6 +14,7 @@ const (
 	ServerReady           ConditionType = "ServerReady"
 	DataRestored          ConditionType = "DataRestored"
 	DataIntact            ConditionType = "DataIntact"
+	CapacityAvailable     ConditionType = "CapacityAvailable"
 	BackupReady           ConditionType = "BackupReady"
 	ContinuousBackupReady ConditionType = "ContinuousBackupReady"
 	VectorsSaved          ConditionType = "VectorsSaved"
@@ -71,6 +72,7 @@ func Conditions() []Condition {
 		{ServerReady, Stops, onFalse, "Whether the server answers."},
 		{DataRestored, Stops, onFalse, "Whether the last restore is verified, or was not needed."},
 		{DataIntact, Impairs, onFalse, "Whether the vector indexes are intact, and a power failure cannot lose records. The agent checks this before the server starts."},
+		{CapacityAvailable, Impairs, onFalse, "Whether a single-node Chroma has enough space and memory, or gets more by itself."},
 		{BackupReady, Warns, onFalse, "Whether the last backup succeeded, and the next one is possible."},
 		{ContinuousBackupReady, Warns, onFalse, "Whether the repository has the latest writes. It never affects the condition Ready."},
 		{VectorsSaved, Warns, onFalse, "Whether the agents of Vald save their vectors on volumes regularly. False is only a warning."},

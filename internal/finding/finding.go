@@ -130,9 +130,9 @@ func (f Finding) MessageForFile() string {
 func (f Finding) Fixes() []Fix { return f.fixes(Lookup(f.Reason).Fixes) }
 
 func (f Finding) fixes(all []Fix) (fixes []Fix) {
-	lacks := func(c Case) bool { return f.Facts[string(c)] == "" || f.Facts[string(c)] == "false" }
+	holds := func(c Case) bool { return f.Facts[string(c)] != "" && f.Facts[string(c)] != "false" }
 	for _, fix := range all {
-		applies := !slices.ContainsFunc(fix.When, lacks) && lacks(fix.Unless)
+		applies := !slices.ContainsFunc(fix.When, func(c Case) bool { return !holds(c) }) && !slices.ContainsFunc(fix.Unless, holds)
 		fill := func(text string) string {
 			text, known := f.fill(text)
 			applies = applies && known

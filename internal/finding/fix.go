@@ -11,9 +11,8 @@ type Fix struct {
 	Purpose string
 	// Command with its arguments. Placeholders in capitals, like IMAGE, are for the user to fill in.
 	Command []string
-	// When are the cases that must hold, and Unless is one that must not. Both are optional.
-	When   []Case
-	Unless Case
+	// When and Unless are the cases that must and must not hold. Both are optional.
+	When, Unless []Case
 	// ForFile is the advice for an object that is only in a file. Empty: there is none.
 	ForFile string
 	// General is the purpose for a reader who has named no object. Empty: see Entry.InGeneral.
@@ -76,7 +75,7 @@ func (f Fix) then(next Fix) Fix {
 // These methods each set one optional field. forFile continues the purpose in place of the command.
 
 func (f Fix) when(all ...Case) Fix         { f.When = all; return f }
-func (f Fix) unless(c Case) Fix            { f.Unless = c; return f }
+func (f Fix) unless(all ...Case) Fix       { f.Unless = all; return f }
 func (f Fix) forFile(end string) Fix       { f.ForFile = f.Purpose + end; return f }
 func (f Fix) inGeneral(purpose string) Fix { f.General = purpose; return f }
 

@@ -48,7 +48,7 @@ func capitals(of string) string {
 		"CONTAINER": "crashed-container working-agent", "SECRET": "repository-secret", "USER_KEY": "user", "PASSWORD_KEY": "password",
 		"ACCOUNT": "backup-account service-account", "IMAGE": "running", "VERSION": "current release", "LABELS": "backup-pods",
 		"ID": "larger", "NEW_NAME": "restored", "STATEFULSET": "agents", "VALDRELEASE": "vald-release other-release running-release",
-		"OLD": "from", "NEW": "to", "DURATION": "gap", "LIMIT": "more-memory", "ANNOTATION": "unneeded", "TIME": "lost-at before-loss",
+		"OLD": "from", "NEW": "to", "DURATION": "gap", "LIMIT": "more-memory", "SIZE": "more-space", "ANNOTATION": "unneeded", "TIME": "lost-at before-loss",
 	} {
 		if slices.Contains(strings.Fields(names), name) {
 			return word

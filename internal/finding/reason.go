@@ -76,6 +76,17 @@ const (
 	CompactUnsupported  Reason = "CompactUnsupported"
 	CompactFailed       Reason = "CompactFailed"
 
+	EnoughCapacity     Reason = "EnoughCapacity" // Its sizes, in capacity.go.
+	VolumeGrowing      Reason = "VolumeGrowing"
+	MemoryGrowing      Reason = "MemoryGrowing"
+	FreeingDeletedData Reason = "FreeingDeletedData"
+	VolumeFull         Reason = "VolumeFull"
+	VolumeAtCeiling    Reason = "VolumeAtCeiling"
+	VolumeCannotGrow   Reason = "VolumeCannotGrow"
+	MemoryAtCeiling    Reason = "MemoryAtCeiling"
+	MemoryCannotGrow   Reason = "MemoryCannotGrow"
+	RecentlyKilled     Reason = "RecentlyKilled"
+
 	BackupSucceeded         Reason = "BackupSucceeded" // Backups and restores, in backup.go, loss.go, continuous.go and restore.go.
 	BackupPending           Reason = "BackupPending"
 	BackupFailed            Reason = "BackupFailed"

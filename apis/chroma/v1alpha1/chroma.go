@@ -78,8 +78,8 @@ type Chroma struct {
 	Status ChromaStatus `json:"status,omitempty"`
 }
 
-// ChromaSpec is the desired state. In mode distributed, the API server refuses affinity, hibernate, storage.history,
-// storage.keepLog, storage.metadata, storage.source and storage.tuning.
+// ChromaSpec is the desired state. In mode distributed, the API server refuses affinity, hibernate, maxMemory, storage.history,
+// storage.keepLog, storage.maxSize, storage.metadata, storage.source and storage.tuning.
 // The fields access, backup, gateway, imagePullSecrets,
 // podMetadata and serviceAccountName work there, and telemetry works with a profile. The other fields of a single-node
 // Chroma have no effect there, and the condition FieldsIgnored lists them.
@@ -100,6 +100,9 @@ type Chroma struct {
 // +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.storage) || !has(self.storage.tuning)`,message="tuning is only for mode single-node: remove it",fieldPath=`.storage.tuning`,reason=FieldValueForbidden
 // +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.backup) || !has(self.backup.continuous)`,message="continuous is only for mode single-node: remove it",fieldPath=`.backup.continuous`,reason=FieldValueForbidden
 // +kubebuilder:validation:XValidation:rule=`!has(self.backup) || !has(self.storage) || !has(self.storage.keepLog) || self.storage.keepLog`,message="a backup needs Chroma's log to restore the vectors: remove storage.keepLog: false, or remove backup",fieldPath=`.backup`,reason=FieldValueForbidden
+// +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.storage) || !has(self.storage.maxSize)`,message="maxSize is only for mode single-node: remove it",fieldPath=`.storage.maxSize`,reason=FieldValueForbidden
+// +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.maxMemory)`,message="maxMemory is only for mode single-node: remove it",fieldPath=`.maxMemory`,reason=FieldValueForbidden
+// +kubebuilder:validation:XValidation:rule=`self.mode == 'distributed' || !has(self.maxMemory) || has(self.resources) && has(self.resources.limits) && 'memory' in self.resources.limits`,message="maxMemory needs a limit to start from: set resources.limits.memory",fieldPath=`.maxMemory`,reason=FieldValueForbidden
 type ChromaSpec struct {
 	// Mode of running Chroma: single-node is one server with one volume, distributed has the components of Chroma's Helm chart.
 	// It cannot change.
@@ -132,6 +135,12 @@ type ChromaSpec struct {
 	// Resources of the server's container.
 	// +optional
 	Resources *Resources `json:"resources,omitempty"`
+
+	// MaxMemory lets the memory of the server grow with its data, from resources.limits.memory up to this limit, like 8Gi. Each
+	// step doubles the limit and the request, and restarts the server. Not set: the memory does not change.
+	// +optional
+	// +kubebuilder:validation:XValidation:rule=`!string(self).matches('[eE][-+]?[0-9]{3}') && isQuantity(string(self)) && quantity(string(self)).isGreaterThan(quantity('0'))`,message="maxMemory must be a quantity above 0, like 8Gi"
+	MaxMemory *resource.Quantity `json:"maxMemory,omitempty"`
 
 	// Config has settings of Chroma's configuration file.
 	// +optional
@@ -218,6 +227,12 @@ type Storage struct {
 	// +optional
 	// +kubebuilder:validation:XValidation:rule=`!string(self).matches('[eE][-+]?[0-9]{3}') && isQuantity(string(self)) && quantity(string(self)).isGreaterThan(quantity('0'))`,message="size must be a quantity above 0, like 10Gi"
 	Size *resource.Quantity `json:"size,omitempty"`
+
+	// MaxSize lets the volume grow with its data, up to this size, like 100Gi. Each step doubles it. The StorageClass must allow
+	// expansion. Not set: the size does not change.
+	// +optional
+	// +kubebuilder:validation:XValidation:rule=`!string(self).matches('[eE][-+]?[0-9]{3}') && isQuantity(string(self)) && quantity(string(self)).isGreaterThan(quantity('0'))`,message="maxSize must be a quantity above 0, like 100Gi"
+	MaxSize *resource.Quantity `json:"maxSize,omitempty"`
 
 	// StorageClass of the PVC. Empty: the default class of the cluster. It cannot change.
 	// +optional

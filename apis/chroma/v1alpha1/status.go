@@ -108,6 +108,12 @@ type ChromaStatus struct {
 	// Volume is what the agent reported when it last prepared the volume for the server.
 	// +optional
 	Volume *VolumeStatus `json:"volume,omitempty"`
+	// Sizes that the volume and the memory have now. Only a Chroma with spec.storage.maxSize or spec.maxMemory gets them.
+	// +optional
+	Sizes *Sizes `json:"sizes,omitempty"`
+	// LastKill is when the server last ran out of memory. It stays for an hour, or until the limit is raised.
+	// +optional
+	LastKill *Kill `json:"lastKill,omitempty"`
 	// Compact is the result of the last request in the annotation compact that has ended.
 	// +optional
 	Compact *CompactResult `json:"compact,omitempty"`

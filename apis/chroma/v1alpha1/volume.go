@@ -14,7 +14,7 @@ const (
 	VolumeIndexRebuilt VolumeState = "IndexRebuilt"
 	// VolumeIndexDamaged: an index is damaged, and the log cannot restore all its vectors.
 	VolumeIndexDamaged VolumeState = "IndexDamaged"
-	// VolumeIndexNotBuilt: the log has all records of a damaged index, but the memory limit is too small to build the index.
+	// VolumeIndexNotBuilt: the log has all records of a damaged index, but the memory limit or the volume is too small to build it.
 	VolumeIndexNotBuilt VolumeState = "IndexNotBuilt"
 	// VolumeLogIncomplete: the indexes are intact, but the log lacks vectors. A power failure can damage an index for good.
 	VolumeLogIncomplete VolumeState = "LogIncomplete"
@@ -72,6 +72,9 @@ type VolumeStatus struct {
 	// HistoryShortened: the volume was short of space, so the log keeps less history than spec.storage.history.
 	// +optional
 	HistoryShortened bool `json:"historyShortened,omitempty"`
+	// Needs of the server for space and memory. Not set: it has enough.
+	// +optional
+	Needs *Needs `json:"needs,omitempty"`
 	// Compact is the result of the last request to compact the volume.
 	// +optional
 	Compact *CompactResult `json:"compact,omitempty"`

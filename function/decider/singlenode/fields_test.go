@@ -51,6 +51,7 @@ func exceptions() map[string]exception {
 		"backup.podMetadata.": backups, "backup.resources.": backups, "backup.skipReadBack": backups,
 		"backup.continuous.": {why: "only its presence changes the Pod, and its fields change the Pod that saves the steps"},
 
+		"storage.maxSize": other("how far the PVC grows"), "maxMemory": other("how far the limit in resources grows"),
 		"storage.keepLog": atNextStart, "storage.tuning": atNextStart,
 
 		"access.tokensSecret.name": staysClosed, "access.limitedTokensSecret.name": staysClosed, "access.tlsSecret.name": staysClosed,

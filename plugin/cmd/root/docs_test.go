@@ -191,6 +191,7 @@ What the reasons of conditions and events mean, and how to fix them. ` + "`kubec
 	}{
 		{"Single-node Chroma", finding.SingleNode()},
 		{"Volume of a single-node Chroma", finding.Volume()},
+		{"Space and memory of a single-node Chroma", finding.Capacity()},
 		{"Backups", finding.Backup()},
 		{"Continuous backups", finding.Continuous()},
 		{"Restores", finding.Restore()},

@@ -1,0 +1,48 @@
+package finding
+
+// Capacity is the part of the table for the space and the memory of a single-node Chroma.
+//
+// <size> and <limit> are the present ones. <more-space> and <more-memory> would be enough.
+func Capacity() []Entry {
+	of := on(CapacityAvailable)
+	const deleteRecords = "Delete records or collections that you no longer need. Additions then work again by themselves."
+	moveData := advise("The StorageClass cannot expand this volume.").
+		then(do("Stop your writers, and move the data to a larger one through a backup",
+			"kubectl patch chroma <name> -n <namespace> --type=merge -p "+`{"spec":{"storage":{"size":"<more-space>"}}} && `+
+				backUpNow+" && kubectl chroma restore latest --into <name> -n <namespace> --replace")).when(FixedPVC, HasRepository)
+	raiseMaxSize := patch("To let the volume grow", `{"storage":{"maxSize":"<more-space>"}}`).when(HasCeiling).unless(FixedPVC)
+	raiseMaxMemory := patch("To let the memory grow, which restarts the server", `{"maxMemory":"<more-memory>"}`).when(HasCeiling)
+	return []Entry{
+		good(EnoughCapacity, of, "The server has enough space and memory."),
+		waiting(VolumeGrowing, of, "PVC <pvc> grows from <size> to <more-space>.",
+			do("If this lasts, see why", "kubectl describe pvc <pvc> -n <namespace>")).inGeneral("The PVC grows."),
+		waiting(MemoryGrowing, of, "The memory limit grows to <limit>, which restarts the server.").
+			inGeneral("The memory limit grows, which restarts the server."),
+		waiting(FreeingDeletedData, of, "The server restarts, because Chroma keeps the memory and the space of deleted data until then.").
+			because("The function does this only when the memory or the volume runs short, and at most once in ten minutes."),
+		problem(VolumeFull, of, "PVC <pvc> is full, so the server refuses additions and updates. Reads, deletions and backups go on.",
+			raiseMaxSize,
+			patch("To enlarge the volume", `{"storage":{"size":"<more-space>"}}`).unless(FixedPVC, HasCeiling),
+			moveData, advise(deleteRecords),
+			do("To give up backups and the protection against power failures instead, remove spec.backup and set spec.storage.keepLog to false. Then",
+				"kubectl chroma restart <name> -n <namespace>").unless(LogNotKept)).
+			because("The agent has already shortened the history. It keeps a tenth of the volume free, at most 4 GiB, so that Chroma can save its indexes."),
+		problem(VolumeAtCeiling, of, "More than two thirds of PVC <pvc> are used, and it has reached spec.storage.maxSize.",
+			raiseMaxSize, moveData, advise(deleteRecords)).at("spec.storage.maxSize"),
+		problem(VolumeCannotGrow, of, "More than two thirds of PVC <pvc> are used, and it cannot grow.",
+			moveData,
+			advise("The server keeps running with its last size. Correct the cause, like a quota.").
+				then(do("To see the PVC", "kubectl describe pvc <pvc> -n <namespace>"))),
+		problem(MemoryAtCeiling, of, "The server needs more memory, and has reached spec.maxMemory.", raiseMaxMemory).at("spec.maxMemory"),
+		problem(MemoryCannotGrow, of, "The server needs more memory than its limit of <limit>, but a larger Pod cannot start.",
+			advise("The server keeps running with its last size. Raise the quota, or add a larger Node. The function tries again by itself."),
+			patch("To try the larger Pod at once", `{"resources":{"limits":{"memory":"<more-memory>"}}}`)).
+			inGeneral("The server needs more memory than its limit, but a larger Pod cannot start.").
+			because("After a Pod that found no Node, the next try waits for six hours, because each try interrupts the server."),
+		problem(RecentlyKilled, of, "The server ran out of memory, and was killed at <time>.",
+			raiseMaxMemory,
+			patch("To raise the memory limit, which restarts the server", `{"resources":{"limits":{"memory":"<more-memory>"}}}`).unless(HasCeiling)).
+			inGeneral("The server ran out of memory, and was killed.").
+			because("The warning ends after an hour, or with a larger limit. With spec.maxMemory, the limit grows by itself."),
+	}
+}
