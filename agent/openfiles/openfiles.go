@@ -29,11 +29,14 @@ type Raiser struct {
 	// Folder of the volume. The server has mounted it at the same path.
 	Folder string
 
-	limit atomic.Int64
+	limit, memory atomic.Int64
 }
 
 // Limit returns how many files the server may open. 0: the agent has not seen the process of a server.
 func (r *Raiser) Limit() int64 { return r.limit.Load() }
+
+// Memory returns the bytes that the server uses, without the files that the kernel can drop. 0: it is not seen.
+func (r *Raiser) Memory() int64 { return r.memory.Load() }
 
 // Unused says whether no process that the agent can see uses the volume. A Limit shows that it can see the server's.
 func (r *Raiser) Unused() bool {
@@ -59,6 +62,8 @@ func (r *Raiser) raiseAll(known []int, log func(error)) (found []int) {
 	if err != nil {
 		return known // The status then says that the limit is unknown.
 	}
+	memory := uint64(0)
+	defer func() { r.memory.Store(int64(memory)) }() //nolint:gosec // No machine has 2^63 bytes.
 	for _, process := range all {
 		isNew := !slices.Contains(known, process.PID)
 		if process.PID == os.Getpid() || isNew && !r.usesVolume(process) {
@@ -69,6 +74,9 @@ func (r *Raiser) raiseAll(known []int, log func(error)) (found []int) {
 		}
 		if limits, err := process.Limits(); err == nil {
 			r.limit.Store(int64(limits.OpenFiles)) //nolint:gosec // Linux keeps this limit below 2^31.
+		}
+		if status, err := process.NewStatus(); err == nil {
+			memory += status.RssAnon
 		}
 		found = append(found, process.PID)
 	}

@@ -6980,6 +6980,11 @@ spec:
                 - snapshot
                 - time
                 type: object
+              lastCleanup:
+                description: LastCleanup is when the function last restarted the server
+                  to free what deleted data held. It stays for ten minutes.
+                format: date-time
+                type: string
               lastKill:
                 description: LastKill is when the server last ran out of memory. It
                   stays for an hour, or until the limit is raised.
@@ -7241,7 +7246,8 @@ spec:
                     anyOf:
                     - type: integer
                     - type: string
-                    description: Memory is the limit of the server.
+                    description: 'Memory is the limit of the server. Not set: it is
+                      that of the spec.'
                     maxLength: 64
                     pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                     x-kubernetes-int-or-string: true
@@ -7254,6 +7260,29 @@ spec:
                     maxLength: 64
                     pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                     x-kubernetes-int-or-string: true
+                  refusedMemory:
+                    description: RefusedMemory is a limit whose Pod did not start.
+                      It is tried again after six hours.
+                    properties:
+                      limit:
+                        anyOf:
+                        - type: integer
+                        - type: string
+                        description: Limit that was tried.
+                        maxLength: 64
+                        pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
+                        x-kubernetes-int-or-string: true
+                      message:
+                        description: Message with the cause.
+                        type: string
+                      time:
+                        description: Time of the try.
+                        format: date-time
+                        type: string
+                    required:
+                    - limit
+                    - time
+                    type: object
                   storage:
                     anyOf:
                     - type: integer
@@ -7397,6 +7426,9 @@ spec:
                           its indexes. It is set only above 80 % of the limit.
                         format: int64
                         type: integer
+                      restartBuildsIndex:
+                        description: 'RestartBuildsIndex: the volume has grown since.'
+                        type: boolean
                       restartFreesMemory:
                         description: 'RestartFreesMemory: deleted collections hold
                           much of the memory.'

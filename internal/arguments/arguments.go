@@ -63,6 +63,7 @@ type Watch struct {
 	// LimitedTokens have a Secret of their own, which an older agent does not read. It would let them open the whole server.
 	LimitedTokens string `help:"Folder with the tokens for one tenant or database."`
 	Continuous    bool   `help:"Serve a continuous backup. The history then lasts at least an hour."`
+	Reported      bool   `help:"Another container reports a changed status, so do not end for that."`
 }
 
 func (*Watch) name() string { return CommandWatch }
@@ -131,6 +132,14 @@ const VariableRestoreID = "CHROMA_RESTORE_ID"
 // VariableNeedsData is not empty if the volume has had data. If it is empty now, restore leaves it alone, and prepare
 // keeps the server from starting.
 const VariableNeedsData = "CHROMA_NEEDS_DATA"
+
+// Variables of prepare and watch. They are no flags, because the function compares those with running Pods.
+const (
+	// VariableVolume is the PVC as NAMESPACE/NAME, for the errors of clients.
+	VariableVolume = "CHROMA_VOLUME"
+	// VariableMemoryLimit is the limit of the server in bytes. Without one, Kubernetes gives the memory of the Node.
+	VariableMemoryLimit = "CHROMA_MEMORY_LIMIT"
+)
 
 // CommandHold comes before the arguments of a backup during a restore, so that a manual Job fails. An older agent would
 // ignore a flag, but it fails with an unknown command.

@@ -39,7 +39,6 @@ const (
 	LacksTokens        Case = "tokens-secret" // The fact is the name of the missing Secret.
 	InvalidName        Case = "invalid-name"
 	HasCeiling         Case = "has-ceiling" // The size in question may grow.
-	LacksRoom          Case = "lacks-room"  // An index does not fit on the volume.
 	LogNotKept         Case = "log-not-kept"
 	NoProfile          Case = "no-profile"
 	ServerKept         Case = "server-kept" // The function does not restart a stalled server.

@@ -10,7 +10,7 @@ func history() []Entry {
 		problem(HistoryShortened, on(HistoryKept), "The volume is short of space, so the log keeps less history than <history>. The data is still protected.",
 			editSpec("To raise spec.storage.size, or to lower spec.storage.history")).
 			inGeneral("The volume is short of space, so the log keeps less history than spec.storage.history. The data is still protected.").
-			because("The agent shortens the history first. It gives up the log only when the present data does not fit."),
+			because("The agent shortens the history first. When the present data does not fit, the server refuses additions."),
 		problem(HistoryTooShort, on(HistoryKept), "spec.storage.history is <history>, but up to <gap> pass between two backups. You cannot restore every second between them.",
 			patch("To raise spec.storage.history, which needs more space and restarts the server",
 				`{"storage":{"history":"<gap>"}}`),

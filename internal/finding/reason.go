@@ -54,6 +54,7 @@ const (
 	Intact              Reason = "Intact" // Its volume, in volume.go and history.go.
 	IndexRebuilt        Reason = "IndexRebuilt"
 	IndexNotBuilt       Reason = "IndexNotBuilt"
+	IndexLacksRoom      Reason = "IndexLacksRoom"
 	IndexDamaged        Reason = "IndexDamaged"
 	DatabaseDamaged     Reason = "DatabaseDamaged"
 	ServerStalled       Reason = "ServerStalled"

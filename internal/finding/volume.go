@@ -18,6 +18,12 @@ func Volume() []Entry {
 			patch("To raise the memory limit", `{"resources":{"limits":{"memory":"<more-memory>"}}}`),
 			editSpec("To choose another limit, or a larger Node")).
 			inGeneral("The vector indexes of some collections are damaged, and the memory limit is too small to build them again. Until you raise the limit, requests to these collections fail. No record is lost."),
+		problem(IndexLacksRoom, on(DataIntact), "The vector indexes of <collections> must be built again, and do not fit on the volume. "+
+			"Until it is larger, requests to these collections can fail. The agent has removed no data.",
+			patch("To enlarge the volume, after which the server restarts by itself", `{"storage":{"size":"<more-space>"}}`),
+			do("If the volume cannot grow, delete other collections. Then", "kubectl chroma restart <name> -n <namespace>")).
+			inGeneral("Some vector indexes must be built again, and do not fit on the volume. Until it is larger, requests to their collections can fail. " +
+				"The agent has removed no data."),
 		problem(IndexDamaged, on(DataIntact), "The vector indexes of <collections> are damaged, and Chroma's write-ahead log cannot restore them. Chroma still serves the records, "+
 			"documents and metadata, but not all vectors.",
 			advise("Upsert the records of these collections again, with their vectors. An update does not repair the index."),
@@ -58,8 +64,7 @@ func Volume() []Entry {
 			advise("The protection returns at the next start, if the present data fits. If needed, raise spec.storage.size first.").
 				then(do("To restart the server", "kubectl chroma restart <name> -n <namespace>"))).
 			inGeneral("The data is intact, but a power failure can lose records of some collections.").
-			because("The agent builds a damaged index again from Chroma's write-ahead log. The log needs about as much space as the vectors, and 15 % of the volume must stay free. " +
-				"The agent shortens the history before it gives up the log."),
+			because("The agent builds a damaged index again from Chroma's write-ahead log. The log needs about as much space as the vectors. To complete it, 15 % of the volume must stay free."),
 		problem(WithoutWAL, on(DataIntact), "The data is intact, but a power failure can undo the creation of a collection, and lose its records.",
 			advise("Move the data to a PVC on a local or block disk.")).
 			because("SQLite's WAL mode does not work on this volume, for example on NFS. Without it, SQLite does not sync the end of a transaction."),

@@ -33,7 +33,7 @@ const (
 	PathMetrics = "/metrics"
 )
 
-// LeastFree is the share of the volume that the log leaves free. Chroma cannot start on a full volume.
+// LeastFree is the share of the volume that must stay free when the agent completes a log that lacks records.
 const LeastFree = 0.15
 
 // FreeWithHistory is the share of the volume that the history leaves free. Below it, the agent shortens the history.
@@ -47,6 +47,8 @@ type Volume struct {
 	Free int64 `json:"free"`
 	// FreePages is the space inside the database that new writes use first. It counts as free for the log.
 	FreePages int64 `json:"freePages,omitempty"`
+	// Room is the space that additions may still take. Nil: the agent does not limit them, or is older than this field.
+	Room *int64 `json:"room,omitempty"`
 	// LogSize is the space that the log uses.
 	LogSize int64 `json:"logSize"`
 	// LogKept tells whether the server keeps the log.

@@ -1,5 +1,11 @@
 package report
 
+import (
+	"encoding/json"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+)
+
 // A Restore is the termination message of import --plan, as JSON. The command restore reports one too, unless it has
 // restored files: earlier releases show that message to users, so it stays a text.
 type Restore struct {
@@ -8,6 +14,8 @@ type Restore struct {
 	Snapshot string `json:"snapshot,omitempty"`
 	// Message has sentences for users.
 	Message string `json:"message"`
+	// Needs has the size for the volume with FoundSmallVolume.
+	Needs *chroma.Needs `json:"needs,omitempty"`
 	// Agents of Vald with the numbers of their vectors. A restore into a Vald ends with them.
 	Agents map[string]int64 `json:"agents,omitempty"`
 }
@@ -23,6 +31,16 @@ const (
 	// FoundNewSource is the proof that no backup of the object descends from its source. The container fails with it,
 	// so that no server starts on the empty volume.
 	FoundNewSource Found = "NewSource"
+	// FoundSmallVolume is a volume on which the backup does not fit. The container fails with it, and is repeated.
+	FoundSmallVolume Found = "SmallVolume"
 	// FoundData is a target that had data before the object was created.
 	FoundData Found = "Data"
 )
+
+// ReadRestore reads a termination message. A plain text becomes the Message.
+func ReadRestore(message string) (result Restore) {
+	if json.Unmarshal([]byte(message), &result) != nil {
+		return Restore{Message: message}
+	}
+	return result
+}

@@ -97,8 +97,9 @@ func (p Prepare) prepare(ctx context.Context, out io.Writer) (status v1alpha1.Vo
 		Tuning:    v1alpha1.Tuning(p.Tuning),
 		NeedsData: os.Getenv(arguments.VariableNeedsData) != "",
 		Erase:     erase.Erasure{Request: p.Compact, RemoveFolders: p.RemoveFolders},
-		Progress:  report.Log(out),
-		Host:      state.Host{Boot: node.BootID(), PVC: p.PVC},
+		Name:      node.VolumeName(p.Folder), MemoryLimit: node.MemoryLimit(),
+		Progress: report.Log(out),
+		Host:     state.Host{Boot: node.BootID(), PVC: p.PVC},
 	})
 }
 

@@ -75,7 +75,7 @@ func (r Restore) download(ctx context.Context, known *state.Restore, folder stri
 	if err := known.Write(r.Folder); err != nil {
 		return err
 	}
-	known.Message, err = restoreFiles(ctx, repo, chosen, folder, out)
+	known.Message, err = r.restoreFiles(ctx, repo, chosen, folder, out)
 	if err == nil && chromadb.IsEmpty(ctx, folder) {
 		return fmt.Errorf("the database in the snapshot %.8s is empty: restore another snapshot", chosen.ID)
 	}

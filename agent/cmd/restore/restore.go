@@ -51,6 +51,9 @@ func (r Restore) Run(ctx context.Context, out io.Writer) error {
 			result = report.Restore{Found: report.FoundNewSource, Message: "The next Pod restores spec.storage.source."}
 			return errors.Join(err, r.ReportJSON(out, result, nil))
 		}
+		if small, isSmall := errors.AsType[smallVolumeError](err); isSmall {
+			return errors.Join(err, r.ReportJSON(out, small.result(), nil))
+		}
 		if result.Found == "" {
 			return r.Report(out, result.Message, forStatus(err))
 		}
@@ -83,15 +86,17 @@ func (r Restore) restore(ctx context.Context, folder string, out io.Writer) (str
 			"Create the Chroma again without spec.storage.source, and then run: "+
 			"kubectl chroma restore %.8[1]s --of %s --into NAME", chosen.ID, chosen.Of)
 	}
-	return restoreFiles(ctx, repo, chosen, folder, out)
+	return r.restoreFiles(ctx, repo, chosen, folder, out)
 }
 
-func restoreFiles(
+func (r Restore) restoreFiles(
 	ctx context.Context, repo repository.Repository, chosen repository.Chosen, folder string, out io.Writer,
 ) (message string, err error) {
-	err = repo.Fetch(ctx, chosen.Backup, folder, func() (err error) {
-		message, err = downloadFiles(ctx, repo, chosen, folder, out)
-		return err
+	err = r.inSpace(chosen.Size, func() error {
+		return repo.Fetch(ctx, chosen.Backup, folder, func() (err error) {
+			message, err = downloadFiles(ctx, repo, chosen, folder, out)
+			return err
+		})
 	})
 	return message, err
 }
@@ -127,11 +132,16 @@ func (r Restore) restoreAt(
 		return "", err
 	}
 	download := func(ctx context.Context, from catalog.Backup, folder string, to snapshot.Moment) ([]string, error) {
-		if from.Steps == nil {
-			return nil, repo.RestoreFiles(ctx, from, folder, to.Progress)
-		}
-		done, err := continuous.Restore(ctx, repo, from, folder, to)
-		return done.Warnings, err
+		var warnings []string
+		err := r.inSpace(from.Size, func() error {
+			if from.Steps == nil {
+				return repo.RestoreFiles(ctx, from, folder, to.Progress)
+			}
+			done, err := continuous.Restore(ctx, repo, from, folder, to)
+			warnings = done.Warnings
+			return err
+		})
+		return warnings, err
 	}
 	moment := snapshot.Moment{At: r.At.Truncate(time.Second), Progress: report.Log(out)}
 	result, err := repo.RestoreAt(ctx, all, choice, moment, folder, download)

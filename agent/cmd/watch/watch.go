@@ -56,6 +56,8 @@ type sidecar struct {
 	// suspicions has a value while a check of the database is due.
 	suspicions chan struct{}
 	witness    *loss.Witness
+	// needs has a value while changed needs await their report.
+	needs chan struct{}
 	// lost is closed when the volume has lost its database.
 	lost chan struct{}
 }
@@ -78,7 +80,7 @@ func newSidecar(flags Watch) *sidecar {
 	}
 	return &sidecar{
 		Watch: flags, state: &sync.Mutex{}, requests: access.NewRequestMetrics(), suspicions: make(chan struct{}, 1),
-		witness: witness, lost: make(chan struct{}),
+		witness: witness, lost: make(chan struct{}), needs: make(chan struct{}, 1),
 	}
 }
 
@@ -131,6 +133,7 @@ func (s *sidecar) run(ctx context.Context, out io.Writer, log func(error)) error
 	go s.watchForDamage(ctx, log)
 	go s.watchForLoss(ctx)
 	go s.trimWAL(ctx, log)
+	go s.followCapacity(ctx, files, log)
 	s.keep(ctx, log)
 	if ctx.Err() != nil && s.InPod() && s.steps != nil {
 		fmt.Fprintln(out, s.steps.stopper.Wait(s.serverEnded()))
@@ -186,12 +189,13 @@ func (s *sidecar) keep(ctx context.Context, log func(error)) {
 		if err != nil && !errors.Is(err, chromadb.ErrEmpty) {
 			log(err)
 		}
-		if s.Tokens == "" && s.passStatus(s.Folder, log) {
+		if s.Tokens == "" && !s.Reported && s.passStatus(s.Folder, log) {
 			return
 		}
 		select {
 		case <-ctx.Done():
 		case <-s.lost:
+		case <-s.needs:
 		case <-time.After(next):
 		}
 	}

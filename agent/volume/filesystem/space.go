@@ -30,8 +30,8 @@ func Read(folder string) (Space, error) {
 	return d, nil
 }
 
-// Full says whether the log can no longer grow.
-func (d Space) Full() bool { return d.Free+d.FreePages < report.LeastFree*d.Size }
+// Scarce says whether the volume is too full to complete a log that lacks records.
+func (d Space) Scarce() bool { return d.Free+d.FreePages < report.LeastFree*d.Size }
 
 // Exhausted says whether the server is about to fail for lack of space.
 func (d Space) Exhausted() bool { return d.Free+d.FreePages < d.Size/20 }
@@ -42,5 +42,5 @@ func (d Space) Short() bool { return d.Free+d.FreePages < report.FreeWithHistory
 // Fits says whether the disk stays free enough with this many more bytes in the log.
 func (d Space) Fits(bytes float64) bool {
 	d.Free -= bytes
-	return !d.Full()
+	return !d.Scarce()
 }

@@ -64,7 +64,7 @@ func Exchange(folder, by string) error {
 	return nil
 }
 
-// Block replaces an index that needs more memory than the server has. The server then answers requests to the collection with an error, and
+// Block replaces an index that needs more memory or space than the server has. The server then answers requests to the collection with an error, and
 // does not build the index.
 func Block(folder string) error {
 	blocked := folder + Temporary

@@ -42,7 +42,7 @@ func (k *Keeper) tryRound(ctx context.Context) (round, error) {
 	case err == nil:
 		return result, nil
 	case errors.Is(err, log.ErrOutdated), sqlite.IsBusy(err), ctx.Err() != nil:
-		return round{reserve: reserveLeft}, k.Close()
+		return round{worked: true}, k.Close()
 	}
 	return round{failure: err}, errors.Join(err, k.Close())
 }
@@ -99,10 +99,10 @@ func (k *Keeper) compact(ctx context.Context) (result round, err error) {
 	version, err := k.pace.Version(ctx)
 	quiet := version == k.idle.version && now.Sub(k.idle.since).Abs() < idleInterval
 	if err != nil || quiet && !disk.Short() {
-		return round{reserve: reserveLeft}, err
+		return round{worked: true}, err
 	}
 	if waits, err := k.pace.WaitsForReader(ctx); err != nil || waits {
-		return round{reserve: reserveLeft}, err
+		return round{worked: true}, err
 	}
 	result, err = k.merge(ctx, now, disk, func() bool { return time.Since(now) < longestRound })
 	if err != nil {
@@ -124,7 +124,7 @@ func (k *Keeper) merge(ctx context.Context, now time.Time, disk filesystem.Space
 	if err != nil {
 		return round{}, err
 	}
-	old, result := log.AnyAge(now), round{reserve: reserveLeft}
+	old, result := log.AnyAge(now), round{worked: true}
 	if k.History > 0 {
 		old.Cutoff = now.Add(-k.History).Unix() - 1 // The last second can have younger entries.
 	}
@@ -159,10 +159,7 @@ func (k *Keeper) merge(ctx context.Context, now time.Time, disk filesystem.Space
 	if next, err := deleted.Next(ctx, k.compactor, deleted.Limit{NeedsSpace: true}); err != nil || next.ID != "" {
 		return result, err
 	}
-	exhausted, err := k.compactor.Shorten(ctx, collections, now, goOn)
-	if exhausted {
-		result.reserve = reserveNone
-	}
+	err = k.compactor.Shorten(ctx, collections, now, goOn)
 	after, readErr := chromadb.HistorySince(ctx, k.compactor)
 	result.shortened = after.After(before) && after.Unix() > old.Cutoff
 	return result, errors.Join(err, readErr)

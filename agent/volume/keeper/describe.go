@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/function-chroma/function-chroma/agent/volume/brake"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/erase"
 	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
@@ -72,6 +73,10 @@ func Describe(ctx context.Context, folder string) (found report.Volume, err erro
 	found.Collections, found.Records, found.VectorSize = u.Collections, u.Records, u.Vectors
 	found.LogSize, found.FreePages, found.IndexMemory = u.Log, u.FreePages, u.Memory
 	found.Settings = describeSettings(ctx, v)
+	if unsaved, err := brake.Unsaved(ctx, v); err == nil && s.MayAddTables() { // Data of Chroma 0.4 has other columns.
+		disk.FreePages = float64(u.FreePages)
+		found.Room = new(max(0, brake.Room(disk, unsaved)))
+	}
 	if running.Known() {
 		found.Compact = new(u.Erasure())
 		found.Compact.Folders = repair.AsideFolders(folder)

@@ -52,7 +52,7 @@ func followDeleted(ctx context.Context, db *sqlite.Running, s state.State, cutof
 // merge would.
 func removal(disk filesystem.Space) sqlite.Write {
 	how := sqlite.Write{Timeout: time.Second, Unsynced: true, WithoutReaders: true}
-	if disk.Full() {
+	if disk.Scarce() {
 		how.Timeout, how.Insist = 20*time.Millisecond, time.Second
 	}
 	return how

@@ -19,7 +19,7 @@ func briefly() sqlite.Write {
 	return sqlite.Write{Timeout: 5 * time.Second, WithoutReaders: true, Insist: 5 * time.Second}
 }
 
-// Keep the log of a server that answers, unless the volume is almost full. `chroma vacuum` and a reset of the server
+// Keep the log of a server that answers. `chroma vacuum` and a reset of the server
 // let it delete the log, so call Keep regularly. It returns ErrEmpty until a new server has created its tables. It also
 // keeps new records from inheriting deleted data. A Keeper also compacts the log.
 func Keep(ctx context.Context, folder string) error { return keep(ctx, folder, round{answered: true}) }
@@ -62,7 +62,7 @@ func keep(ctx context.Context, folder string, compacted round) (err error) {
 	case next.Migration.Pending: // The server may be about to change the tables.
 	case before.KeepLog:
 		var switched bool
-		switched, err = followDisk(ctx, v, &next, compacted.reserve)
+		switched, err = followDisk(ctx, v, &next)
 		changed = changed || switched
 	}
 	if err != nil {
@@ -110,7 +110,7 @@ func whyUnprotected(ctx context.Context, db sqlite.Reader, s state.State, format
 // certain, it does so only if the volume is full.
 func releaseLog(ctx context.Context, db *sqlite.Running, s *state.State, certain bool) error {
 	disk, err := sqlite.Space(ctx, db)
-	if err != nil || !certain && !disk.Full() || s.OnlyInLog {
+	if err != nil || !certain && !disk.Scarce() || s.OnlyInLog {
 		return err
 	}
 	// The setting is changed only while it is exactly as this package wrote it.
@@ -123,8 +123,9 @@ func releaseLog(ctx context.Context, db *sqlite.Running, s *state.State, certain
 	return db.Write(ctx, briefly(), func(db sqlite.Writer) error { return chromadb.SetPurge(ctx, db, true) })
 }
 
-// followDisk keeps the log unless the disk is full with the present data, and says whether the state has changed.
-func followDisk(ctx context.Context, db *sqlite.Running, next *state.State, history reserve) (changed bool, err error) {
+// followDisk keeps the log, and says whether the state has changed. Only a server that already deletes its log may go on
+// with that while space is scarce: an earlier release has left such volumes.
+func followDisk(ctx context.Context, db *sqlite.Running, next *state.State) (changed bool, err error) {
 	disk, err := sqlite.Space(ctx, db)
 	if err != nil {
 		return false, err
@@ -133,15 +134,15 @@ func followDisk(ctx context.Context, db *sqlite.Running, next *state.State, hist
 	if err != nil {
 		return false, err
 	}
-	// Clients can write faster than the agent merges. That must not stop the server.
-	compacting := history == reserveLeft && !disk.Exhausted()
-	if keep := !disk.Full() || kept && (next.OnlyInLog || compacting); keep != kept {
+	if !kept {
 		if err := next.Announce(db.Folder(), state.EntriesLost); err != nil {
 			return false, err
 		}
+	}
+	if !kept && !disk.Scarce() {
 		complete := false
 		if err := db.Write(ctx, briefly(), func(db sqlite.Writer) (err error) {
-			complete, err = switchLog(ctx, db, keep)
+			complete, err = keepAgain(ctx, db)
 			return err
 		}); err != nil {
 			return false, err
@@ -164,10 +165,10 @@ func followDisk(ctx context.Context, db *sqlite.Running, next *state.State, hist
 	return reported || changed, err
 }
 
-// switchLog of a running server, and say whether the log is complete: the server has not written an index before, so it
+// keepAgain the log of a running server, and say whether the log is complete: the server has not written an index before, so it
 // has deleted nothing.
-func switchLog(ctx context.Context, db sqlite.Writer, keep bool) (complete bool, err error) {
-	if err := chromadb.SetPurge(ctx, db, !keep); err != nil || !keep {
+func keepAgain(ctx context.Context, db sqlite.Writer) (complete bool, err error) {
+	if err := chromadb.SetPurge(ctx, db, false); err != nil {
 		return false, err
 	}
 	indexes, err := db.Number(ctx,

@@ -1,7 +1,6 @@
 package keeper
 
 import (
-	"fmt"
 	"os"
 	"path/filepath"
 	"testing"
@@ -21,7 +20,7 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// TestServerOutrunsCompaction: the agent gives up the log before the server fails.
+// TestServerOutrunsCompaction: the log stays, because the brake refuses the additions.
 func TestServerOutrunsCompaction(t *testing.T) {
 	t.Parallel()
 	if os.Getuid() != 0 {
@@ -35,16 +34,11 @@ func TestServerOutrunsCompaction(t *testing.T) {
 	must(t, err)
 	server.Start(t, server.Require(t, "1.5.9"), server.Options{Volume: folder})
 	must(t, Keep(t.Context(), folder))
-	for _, step := range []struct {
-		free float64
-		kept bool
-	}{{0.10, true}, {0.03, false}} {
-		disk, err := filesystem.Read(folder)
-		must(t, err)
-		must(t, os.WriteFile(filepath.Join(folder, fmt.Sprint(step.free)), make([]byte, int(disk.Free-step.free*disk.Size)), 0o600))
-		must(t, keep(t.Context(), folder, round{reserve: reserveLeft, unfinished: true}))
-		if found, err := Describe(t.Context(), folder); err != nil || found.LogKept != step.kept {
-			t.Errorf("with %v free: want the log kept %t, got %+v: %v", step.free, step.kept, found, err)
-		}
+	disk, err := filesystem.Read(folder)
+	must(t, err)
+	must(t, os.WriteFile(filepath.Join(folder, "other"), make([]byte, int(disk.Free-0.03*disk.Size)), 0o600))
+	must(t, keep(t.Context(), folder, round{worked: true, unfinished: true}))
+	if found, err := Describe(t.Context(), folder); err != nil || !found.LogKept || found.Room == nil || *found.Room != 0 {
+		t.Errorf("want the log kept, and no room, got %+v: %v", found, err)
 	}
 }

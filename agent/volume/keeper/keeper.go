@@ -51,18 +51,10 @@ type Keeper struct {
 	}
 }
 
-// A reserve says whether a compaction can still free space.
-type reserve int
-
-const (
-	// reserveNone says that the log has no old entries left to merge, or that the agent cannot compact it.
-	reserveNone reserve = iota
-	reserveLeft
-)
-
 // A round of a compaction.
 type round struct {
-	reserve reserve
+	// worked says that the compaction has run without a lasting failure.
+	worked bool
 	// unfinished says that more entries are old enough.
 	unfinished bool
 	// shortened says that the round has merged entries that are younger than the history, and regained that the log has
@@ -86,7 +78,7 @@ func note(s *state.State, r round) (changed bool) {
 	}
 	if r.failure != nil {
 		s.CompactionFailure = r.failure.Error()
-	} else if r.reserve == reserveLeft {
+	} else if r.worked {
 		s.CompactionFailure = ""
 	}
 	return s.Log != before.Log || s.CompactionFailure != before.CompactionFailure

@@ -27,7 +27,7 @@ func indexAfterMigration(ctx context.Context, db *sqlite.Running, before state.S
 	if !before.Migration.Pending {
 		return nil
 	}
-	if disk, err := sqlite.Space(ctx, db); err != nil || disk.Full() {
+	if disk, err := sqlite.Space(ctx, db); err != nil || disk.Scarce() {
 		return err
 	}
 	return db.Write(ctx, briefly(), func(db sqlite.Writer) error { return indexShortLog(ctx, db) })

@@ -254,11 +254,11 @@ func (k *Compactor) write(ctx context.Context, c *chromadb.Collection, pending [
 	return nil
 }
 
-// Shorten the history step by step, the oldest entries first, until the volume has enough space. It says whether no history is left.
-func (k *Compactor) Shorten(ctx context.Context, collections []chromadb.Collection, now time.Time, goOn func() (bool, error)) (exhausted bool, err error) {
+// Shorten the history step by step, the oldest entries first, until the volume has enough space.
+func (k *Compactor) Shorten(ctx context.Context, collections []chromadb.Collection, now time.Time, goOn func() (bool, error)) error {
 	since, err := chromadb.HistorySince(ctx, k)
 	if err != nil {
-		return false, err
+		return err
 	}
 	short := true
 	stillShort := func() (bool, error) {
@@ -277,11 +277,11 @@ func (k *Compactor) Shorten(ctx context.Context, collections []chromadb.Collecti
 		}
 		for i := range collections {
 			if err := k.Compact(ctx, &collections[i], collections[i].Mergeable(), old, stillShort); err != nil || !short {
-				return false, err
+				return err
 			}
 		}
 		if kept == 0 {
-			return true, nil
+			return nil
 		}
 	}
 }

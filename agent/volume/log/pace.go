@@ -109,7 +109,7 @@ func (b *RunningPace) write(ctx context.Context, c *chromadb.Collection, next fu
 }
 
 // transaction in a moment without readers, so that it fails no request. If the volume is almost full, readers delay it only briefly:
-// otherwise the server would soon have to delete the log.
+// otherwise the server would soon refuse additions.
 func (b *RunningPace) transaction(ctx context.Context, write func(sqlite.Writer) error) error {
 	began := false
 	once := func(db sqlite.Writer) error {
@@ -135,7 +135,7 @@ func (b *RunningPace) withoutReaders() sqlite.Write {
 // hurryIfFull stops waiting for readers for a while if the volume is almost full.
 func (b *RunningPace) hurryIfFull(ctx context.Context) error {
 	disk, err := sqlite.Space(ctx, b)
-	if err == nil && disk.Full() {
+	if err == nil && disk.Scarce() {
 		b.urgent = time.Now().Add(longestWait)
 	}
 	return err
@@ -192,7 +192,7 @@ func (b *RunningPace) WaitsForReader(ctx context.Context) (waits bool, err error
 	if long, err := b.hasLongWAL(ctx); err != nil || long {
 		return long, err
 	}
-	if disk, err := sqlite.Space(ctx, b); err != nil || disk.Full() {
+	if disk, err := sqlite.Space(ctx, b); err != nil || disk.Scarce() {
 		return false, err
 	}
 	err = b.Write(ctx, b.withoutReaders(), func(sqlite.Writer) error { return nil })

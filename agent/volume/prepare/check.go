@@ -19,6 +19,8 @@ import (
 type checkResult struct {
 	status   v1alpha1.VolumeStatus
 	findings state.Findings
+	// lacking is the size of the indexes that did not fit on the volume.
+	lacking int64
 	// finished is false after an error, and for an unknown format. The findings then vouch for nothing in the log.
 	finished bool
 }
@@ -55,7 +57,7 @@ func check(ctx context.Context, db *sqlite.Stopped, options Options, last state.
 			OnlyInLog:         found.OnlyInLog,
 			CompactionFailure: found.CompactionFailure,
 		},
-		finished: true,
+		lacking: found.Lacking, finished: true,
 	}
 }
 
@@ -120,14 +122,16 @@ func checkAndRepair(
 	if err := correctEdits(ctx, db, edits, &last, found); err != nil {
 		return nil, err
 	}
-	if disk.Full() {
+	if disk.Scarce() {
 		repair.MakeRoom(ctx, db, found)
 		disk, err = sqlite.Space(ctx, db)
 		if err != nil {
 			return nil, err
 		}
 	}
-	found.Kept, found.Full = options.KeepLog && !disk.Full(), disk.Full()
+	// A log that is kept stays, because the brake stops the additions. Only one that must be completed needs space.
+	isKept, _ := chromadb.KeepsLog(ctx, db) // noticeLosses has read it.
+	found.Kept, found.Full = options.KeepLog && (isKept || !disk.Scarce()), disk.Scarce()
 	if !found.Kept {
 		if err := last.Announce(db.Folder(), state.EntriesLost); err != nil {
 			return nil, err
@@ -159,6 +163,11 @@ func checkAndRepair(
 	}
 	if err := repair.Collections(ctx, db, unchecked, options.Host, found); err != nil {
 		return nil, err
+	}
+	if found.LogComplete() {
+		if err := shrinkIndexes(ctx, db, options.Host); err != nil {
+			return nil, err
+		}
 	}
 	return found, finishLog(ctx, db, collections, last.IsCopy(options.Host) || edits.Any(), found)
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/brake"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/erase"
 	"github.com/function-chroma/function-chroma/agent/volume/loss"
@@ -33,6 +34,10 @@ type Options struct {
 	NeedsData bool
 	// Erase deleted data, and give its space back.
 	Erase erase.Erasure
+	// Name of the volume, for the errors of clients.
+	Name string
+	// MemoryLimit of the server in bytes. 0: unknown.
+	MemoryLimit int64
 	// Host of the next server.
 	Host state.Host
 	// Progress is called often, and by one goroutine at a time. It can be nil.
@@ -91,6 +96,7 @@ func prepareData(
 		}
 	}
 
+	_ = brake.Remove(ctx, db)               // It would also stop the repairs.
 	edits, _ := chromadb.ReadEdits(ctx, db) // The check reports a damaged database.
 	checked := check(ctx, db, options, last, starts)
 	next := state.State{
@@ -117,8 +123,9 @@ func prepareData(
 		return v1alpha1.VolumeStatus{}, err
 	}
 	if checked.finished {
-		_ = watchEdits(ctx, db, edits, next)   // After a failure, the agent's own writes count as edits.
-		_ = watchBatches(ctx, db, edits, next) // The agent beside the server tries again.
+		_ = watchEdits(ctx, db, edits, next)                                              // After a failure, the agent's own writes count as edits.
+		_ = watchBatches(ctx, db, edits, next)                                            // The agent beside the server tries again.
+		next.Needs, next.Unshrunk, _ = prepareCapacity(ctx, db, options, checked.lacking) // The same.
 	}
 	return *next.Status(), handOver(ctx, db, options.Wanted, last.Migration, next)
 }

@@ -120,6 +120,9 @@ func (c *Check) indexedVectors(add func(id string, vector []byte) error) error {
 // memory limit is too small for the agent, it is too small for the server, which would be killed again and again.
 func rebuild(ctx context.Context, db sqlite.Writer, c *Check, host state.Host, found *Report) (outcome, error) {
 	folder, err := chromadb.IndexFolder(db, &c.Collection), Attempt(ctx, db, c, host)
+	if errors.Is(err, errNoRoom) {
+		return withoutRoom(folder, c, found)
+	}
 	killed := errors.Is(err, ErrKilled)
 	if err != nil && !killed {
 		found.Failure = err.Error()
@@ -147,7 +150,7 @@ func Attempt(ctx context.Context, db sqlite.Writer, c *Check, host state.Host) e
 		return err
 	}
 	if 2*c.Parameters.Memory(len(c.records)) < limit {
-		return BuildIndex(ctx, db, c)
+		return buildInRoom(ctx, db, c)
 	}
 	file, now := chromadb.IndexFolder(db, &c.Collection)+Attempted, fmt.Sprintf("boot %s, memory limit %d", host.Boot, limit)
 	if before, err := os.ReadFile(file); err == nil && string(before) == now {
@@ -156,7 +159,7 @@ func Attempt(ctx context.Context, db sqlite.Writer, c *Check, host state.Host) e
 	if err := os.WriteFile(file, []byte(now), 0o600); err != nil {
 		return fmt.Errorf("cannot record the attempt to build an index: %w", err)
 	}
-	return errors.Join(BuildIndex(ctx, db, c), os.Remove(file))
+	return errors.Join(buildInRoom(ctx, db, c), os.Remove(file))
 }
 
 // Attempted is the suffix of the file that remembers an attempt.

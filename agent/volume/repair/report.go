@@ -9,6 +9,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/internal/words"
 )
 
 // A remedy for the index of a collection.
@@ -54,7 +55,7 @@ const (
 	outcomeBuilt
 	// outcomeLeftToServer: the index is deleted, and the server builds it from the log.
 	outcomeLeftToServer
-	// outcomeNotBuilt: the memory limit is too small.
+	// outcomeNotBuilt: the memory limit or the volume is too small.
 	outcomeNotBuilt
 )
 
@@ -64,7 +65,7 @@ type Report struct {
 	Rebuilt []string
 	// Damaged collections have a damaged index, and lack vectors.
 	Damaged []string
-	// NotBuilt collections have a damaged index, and the memory limit is too small to build it.
+	// NotBuilt collections have a damaged index, and the memory limit or the volume is too small to build it.
 	NotBuilt []string
 	// Unlogged collections have records that the log cannot restore.
 	Unlogged []string
@@ -93,7 +94,9 @@ type Report struct {
 	HistoryShortened bool
 	// OnlyInLog says that a damaged index was not built, and the log has vectors of it.
 	OnlyInLog bool
-	// Full says that the volume has too little free space for the log.
+	// Lacking is the size of the indexes that were not built, because they do not fit on the volume.
+	Lacking int64
+	// Full says that the volume has too little free space to complete the log.
 	Full bool
 	// WithoutWAL says that SQLite cannot use its WAL mode.
 	WithoutWAL bool
@@ -128,6 +131,9 @@ func (r *Report) Status() v1alpha1.VolumeStatus {
 	if len(r.Rebuilt) > 0 && status.State != v1alpha1.VolumeIndexRebuilt {
 		status.Message += fmt.Sprintf(" Damaged indexes that were built again: %d, such as that of %q.", len(r.Rebuilt), r.Rebuilt[0])
 	}
+	if r.Lacking > 0 {
+		status.Message += " The new indexes need " + words.Size(r.Lacking) + " of free space."
+	}
 	if r.Failure != "" {
 		status.Message += " The agent " + r.Failure + ". The server builds it if the log has all vectors."
 	}
@@ -148,7 +154,7 @@ func (r *Report) worst() v1alpha1.VolumeStatus {
 			State: v1alpha1.VolumeNotChecked, Collections: r.Unknown,
 			Message: fmt.Sprintf("The agent has left the index of %q unchanged: %s.", r.Unknown[len(r.Unknown)-1], r.WhyUnknown),
 		}
-	case r.Full:
+	case r.Full && !r.Kept:
 		return v1alpha1.VolumeStatus{State: v1alpha1.VolumeLogIncomplete, Message: report.MessageFull}
 	case !r.Kept:
 		return v1alpha1.VolumeStatus{State: v1alpha1.VolumeLogIncomplete, Message: report.MessageUnkeptLog}

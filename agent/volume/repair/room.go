@@ -57,8 +57,7 @@ func compactComplete(ctx context.Context, db *sqlite.Stopped, whole bool) error 
 	}
 	goOn := func() (bool, error) { return true, ctx.Err() }
 	if whole {
-		_, err = compactor.Shorten(ctx, complete, now, goOn)
-		return err
+		return compactor.Shorten(ctx, complete, now, goOn)
 	}
 	err = chromadb.BeginHistory(ctx, db, now.Unix())
 	for i := range complete {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/brake"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/log"
 	"github.com/function-chroma/function-chroma/agent/volume/repair"
@@ -41,7 +42,8 @@ type Contents struct {
 	Copied time.Time
 }
 
-// Verify that a copy restores all records: the database is intact, and its log is complete.
+// Verify that a copy restores all records: the database is intact, and its log is complete. It removes
+// the brake from the copy.
 func Verify(ctx context.Context, folder string) (found Contents, err error) {
 	info, err := os.Stat(filepath.Join(folder, sqlite.Database))
 	if err != nil {
@@ -55,6 +57,9 @@ func Verify(ctx context.Context, folder string) (found Contents, err error) {
 	if err := sqlite.CheckDatabase(ctx, v); errors.Is(err, sqlite.ErrDatabaseDamaged) {
 		return found, fmt.Errorf("%w: %w", ErrNotRestorable, err)
 	} else if err != nil {
+		return found, err
+	}
+	if err := brake.Remove(ctx, v); err != nil {
 		return found, err
 	}
 	s, err := state.Read(folder)

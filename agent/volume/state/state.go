@@ -82,6 +82,10 @@ type Start struct {
 	Prepared *v1alpha1.VolumeStatus `json:"prepared,omitempty"`
 	// Unprotected says why the data may not be protected, although it was intact before the server started.
 	Unprotected string `json:"doubt,omitempty"`
+	// Needs of the server for space and memory.
+	Needs v1alpha1.Needs `json:"needs,omitzero"`
+	// Unshrunk is the size of the deleted vectors that this start has left in the indexes. Another start would too.
+	Unshrunk int64 `json:"unshrunk,omitempty"`
 	// Stall of the running server. Nil: there is none.
 	Stall *Stall `json:"stall,omitempty"`
 	// Changed says that the status has changed since the server started.
@@ -116,6 +120,9 @@ func (s State) Status() *v1alpha1.VolumeStatus {
 		status = s.Stall.report(status)
 	}
 	status.HistoryShortened, status.Compact = s.Log == LogShortened, s.Erased
+	if s.Needs != (v1alpha1.Needs{}) {
+		status.Needs = &s.Needs
+	}
 	return new(report.WithSuspectVectors(status, s.SuspectVectors))
 }
 
@@ -179,7 +186,7 @@ func (s *State) ReportLog(disk filesystem.Space) bool {
 		return false
 	}
 	s.Prepared.State, s.Prepared.Collections, s.Prepared.Message = v1alpha1.VolumeLogIncomplete, nil, "Chroma has deleted a part of the log."
-	if disk.Full() {
+	if disk.Scarce() {
 		s.Prepared.Message = report.MessageFull
 	}
 	return true

@@ -10,12 +10,26 @@ type Sizes struct {
 	// Storage that the PVC requests. A PVC that replaces it gets this size too.
 	// +optional
 	Storage *resource.Quantity `json:"storage,omitempty"`
-	// Memory is the limit of the server.
+	// Memory is the limit of the server. Not set: it is that of the spec.
 	// +optional
 	Memory *resource.Quantity `json:"memory,omitempty"`
 	// PreviousMemory is the limit that returns if the larger Pod cannot start. It is removed when that Pod has a Node.
 	// +optional
 	PreviousMemory *resource.Quantity `json:"previousMemory,omitempty"`
+	// RefusedMemory is a limit whose Pod did not start. It is tried again after six hours.
+	// +optional
+	RefusedMemory *RefusedLimit `json:"refusedMemory,omitempty"`
+}
+
+// A RefusedLimit is a memory limit whose Pod found no Node, or was refused by the API server.
+type RefusedLimit struct {
+	// Time of the try.
+	Time metav1.Time `json:"time"`
+	// Limit that was tried.
+	Limit resource.Quantity `json:"limit"`
+	// Message with the cause.
+	// +optional
+	Message string `json:"message,omitempty"`
 }
 
 // A Kill of a container for lack of memory.
@@ -40,6 +54,9 @@ type Needs struct {
 	// IndexLacksRoom: an index was not built, because it does not fit on the volume.
 	// +optional
 	IndexLacksRoom bool `json:"indexLacksRoom,omitempty"`
+	// RestartBuildsIndex: the volume has grown since.
+	// +optional
+	RestartBuildsIndex bool `json:"restartBuildsIndex,omitempty"`
 	// Memory that the server uses, or will use for its indexes. It is set only above 80 % of the limit.
 	// +optional
 	Memory int64 `json:"memory,omitempty"`

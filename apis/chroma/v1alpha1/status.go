@@ -114,6 +114,9 @@ type ChromaStatus struct {
 	// LastKill is when the server last ran out of memory. It stays for an hour, or until the limit is raised.
 	// +optional
 	LastKill *Kill `json:"lastKill,omitempty"`
+	// LastCleanup is when the function last restarted the server to free what deleted data held. It stays for ten minutes.
+	// +optional
+	LastCleanup *metav1.Time `json:"lastCleanup,omitempty"`
 	// Compact is the result of the last request in the annotation compact that has ended.
 	// +optional
 	Compact *CompactResult `json:"compact,omitempty"`

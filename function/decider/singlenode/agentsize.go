@@ -1,6 +1,7 @@
 package singlenode
 
 import (
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -30,6 +31,14 @@ func (w world) largerAgents(needed agentPlan) []agentPlan {
 			larger.Resources = resources
 			out = append(out, larger)
 		}
+	}
+	// Each report ends a container, and the kubelet waits longer each time before it starts that container again.
+	if spec := w.chroma.Spec; spec.Access == nil && (spec.MaxMemory != nil || spec.Storage.MaxSize != nil) {
+		reporting := append(slices.Clone(out), needed)
+		for i := range reporting {
+			reporting[i].report = &needed.ReportResources
+		}
+		return append(reporting, out...)
 	}
 	return out
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/decider/singlenode/pvc"
@@ -27,10 +28,11 @@ func Facts(of *chroma.Chroma) finding.Facts {
 		facts["running"] = running
 	}
 	facts.Set(finding.HasRepository, of.Spec.Backup != nil)
-	if of.Spec.Resources != nil && !of.Spec.Resources.Limits.Memory().IsZero() {
+	if limit := memoryLimitIn(chroma.ChromaSpec{Resources: grownResources(of)}); limit > 0 {
 		const mebibyte, least = 1 << 20, 512
-		facts["more-memory"] = fmt.Sprintf("%dMi", max(least, of.Spec.Resources.Limits.Memory().Value()/mebibyte*2))
+		facts["more-memory"] = fmt.Sprintf("%dMi", max(least, limit/mebibyte*2))
 	}
+	facts.Set(finding.LogNotKept, of.Spec.Storage != nil && !ptr.Deref(of.Spec.Storage.KeepLog, true))
 	return facts
 }
 
@@ -61,7 +63,7 @@ func intact(reason finding.Reason) metav1.ConditionStatus {
 	switch reason {
 	case finding.Intact, finding.IndexRebuilt:
 		return metav1.ConditionTrue
-	case finding.IndexNotBuilt, finding.IndexDamaged, finding.DatabaseDamaged, finding.DataMissing, finding.LogIncomplete,
+	case finding.IndexNotBuilt, finding.IndexLacksRoom, finding.IndexDamaged, finding.DatabaseDamaged, finding.DataMissing, finding.LogIncomplete,
 		finding.ServerStalled:
 		return metav1.ConditionFalse
 	}
@@ -113,7 +115,7 @@ func (a assessment) upgradeFinding(pod podPlan, size pvc.SizePlan) finding.Findi
 		return pod.blocked
 	case rewritten:
 		return a.edit.rewritten
-	case !size.Held.None():
+	case !size.Held.None() && !a.storage().Grows(): // Otherwise CapacityAvailable says it.
 		return size.Held
 	case !metadata.None():
 		return metadata

@@ -99,8 +99,9 @@ func (a assessment) result(d decision) (reconcile.Result, error) {
 	ofContinuous := a.continuous.Decide(a.featureInput(finding.ContinuousBackupReady), a.serverForContinuous(d))
 	ofHistory := history.Decide(a.featureInput(finding.HistoryKept), a.chroma.Spec, historyIn(d.volume))
 	ofCompaction, compactions := a.compaction.Decide(a.featureInput(finding.Compacted), d.pod.compaction)
+	ofGrowth, grown := a.growthResult(d)
 	merged := feature.Merge(
-		ofServer, ofRestore, ofBackups, ofContinuous, ofGateway, ofHistory, ofCompaction, a.retireFormerObjects(),
+		ofServer, ofRestore, ofBackups, ofContinuous, ofGateway, ofHistory, ofCompaction, ofGrowth, a.retireFormerObjects(),
 	)
 
 	plan, err := a.Plan(restored.CloseServices(merged.Resources, chroma.RoleService))
@@ -108,7 +109,7 @@ func (a assessment) result(d decision) (reconcile.Result, error) {
 		return reconcile.Result{}, err
 	}
 	next.backups, next.restore = attempts, restored
-	next.compactions = compactions
+	next.compactions, next.growth = compactions, grown
 	next.refusals.writes = plan.Retries
 	next.phase = phaseOf(server, a.memory.wasReady())
 	ready := server.Reason == finding.PodReady

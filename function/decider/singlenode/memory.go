@@ -7,8 +7,10 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/decider/singlenode/growth"
 	"github.com/function-chroma/function-chroma/function/decider/singlenode/pvc"
 	"github.com/function-chroma/function-chroma/function/feature"
 	"github.com/function-chroma/function-chroma/function/feature/backup"
@@ -40,6 +42,7 @@ type memory struct {
 	restore     restore.Memory
 	backups     backup.Attempts
 	compactions compaction.Results
+	growth      growth.Remembered
 	refusals    refusals
 
 	phase      chroma.Phase
@@ -112,11 +115,14 @@ func decodeMemory(status chroma.ChromaStatus) memory {
 			Failure:    status.BackupFailure,
 		},
 		compactions: compaction.Results{Last: status.Compact, Earlier: status.EarlierCompactRequests},
-		phase:       status.Phase,
-		endpoint:    status.Endpoint,
-		generation:  status.ObservedGeneration,
-		conditions:  feature.Conditions(status.Conditions),
-		stored:      status,
+		growth: growth.Remembered{
+			Sizes: ptr.Deref(status.Sizes, chroma.Sizes{}), Kill: status.LastKill, Cleanup: status.LastCleanup,
+		},
+		phase:      status.Phase,
+		endpoint:   status.Endpoint,
+		generation: status.ObservedGeneration,
+		conditions: feature.Conditions(status.Conditions),
+		stored:     status,
 	}
 	others := m.refusals.byRole()
 	for _, retry := range status.Retries {
@@ -143,6 +149,10 @@ func (m memory) encode() *chroma.ChromaStatus {
 	status.BackupFailure = m.backups.Failure
 	status.Compact, status.EarlierCompactRequests = m.compactions.Last, m.compactions.Earlier
 	status.Phase, status.Endpoint, status.ObservedGeneration = m.phase, m.endpoint, m.generation
+	status.Sizes, status.LastKill, status.LastCleanup = nil, m.growth.Kill, m.growth.Cleanup
+	if m.growth.Sizes != (chroma.Sizes{}) {
+		status.Sizes = &m.growth.Sizes
+	}
 	status.Retries = m.refusals.encode()
 	status.SetDeprecatedFields()
 	return status

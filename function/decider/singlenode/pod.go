@@ -40,6 +40,8 @@ type podPlan struct {
 	updateConfig bool
 	// compaction says why a request to compact does not restart the server.
 	compaction compaction.HeldRestart
+	// forCapacity says that the Pod is deleted, because the next one has more room with the same sizes.
+	forCapacity bool
 	// repair says what becomes of the agent's request to restart a stalled server. Empty: there is none.
 	repair string
 	// server says whether the server is ready.

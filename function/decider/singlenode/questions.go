@@ -14,6 +14,7 @@ const (
 	askPVC          = "persistent-volume-claim"
 	askNeighbours   = "neighbours"
 	askNode         = "node"
+	askNodes        = "nodes"
 	askStorageClass = "storage-class"
 	askPriority     = "priority-class"
 	askTokens       = "tokens-secret"
@@ -57,6 +58,7 @@ func ReadOfAnswers() map[string][]string {
 			"spec.volumes",
 			"status.phase",
 		},
+		askNodes:               {"apiVersion", "kind", "metadata.name", "status.allocatable"},
 		askTokens:              {"apiVersion", "kind", "metadata.name"},
 		askCertificate:         {"apiVersion", "kind", "metadata.name"},
 		askPodTokens:           {"apiVersion", "kind", "metadata.name", "metadata.creationTimestamp"},

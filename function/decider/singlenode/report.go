@@ -7,7 +7,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/decider/singlenode/objects"
@@ -157,6 +156,8 @@ func (w world) reportFinding(volume chroma.VolumeStatus) finding.Finding {
 	switch protected := intact(found.Reason) == metav1.ConditionTrue; {
 	case volume.State == chroma.VolumeDatabaseDamaged:
 		return DamageFinding(w.chroma, w.memory.backups.Complete, volume.Message)
+	case volume.Needs != nil && volume.Needs.IndexLacksRoom && intact(found.Reason) == metav1.ConditionFalse:
+		found.Reason, found.Facts["more-space"] = finding.IndexLacksRoom, w.storage().Enough()
 	case protected && w.pod.gaveDamagedCopy(w.memory.backups.Failure):
 		found.Reason, found.Detail = finding.NotChecked, "The last backup found damage in its copy of the database."
 		found.Facts.Set(finding.DamagedCopy, true)
@@ -172,6 +173,5 @@ func (w world) reportFinding(volume chroma.VolumeStatus) finding.Finding {
 			found.Facts["new-version"] = version.Title()
 		}
 	}
-	found.Facts.Set(finding.LogNotKept, !ptr.Deref(w.chroma.Spec.Storage.KeepLog, true))
 	return found
 }

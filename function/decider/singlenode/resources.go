@@ -51,7 +51,7 @@ func (a assessment) contents() map[string]string {
 	maps.Copy(contents, a.continuous.Contents())
 	maps.Copy(contents, a.restore.Contents())
 	contents[chroma.RolePod] = a.podContent()
-	contents[chroma.RolePVC] = spec.Storage.Size.String() + " " + spec.Storage.StorageClass
+	contents[chroma.RolePVC] = new(a.desiredPVC().Size).String() + " " + spec.Storage.StorageClass
 	contents[chroma.RoleLedger] = string(a.volume.UID)
 	contents[chroma.RoleConfig] = protocol.Hash(a.config)
 	contents[chroma.RoleService] = withGateway(protocol.Hash(spec.Service), spec.Gateway != nil && a.gateway.Available())

@@ -11,8 +11,8 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
-// The agent changes the data only before a server starts. So the function replaces a Pod to compact the volume or to
-// repair it.
+// The agent changes the data only before a server starts. So the function replaces a Pod to compact the volume, to
+// repair it, or to free what deleted data holds.
 
 // A heldRestart says why the function keeps the Pod. It is zero if the Pod is replaced, or if answers are missing.
 type heldRestart = compaction.HeldRestart
@@ -23,6 +23,10 @@ func (a assessment) restartForAgent(plan podPlan) podPlan {
 	if a.compaction.NeedsRestart() {
 		plan, held = a.restart(plan)
 		plan.compaction = held
+	}
+	if a.growthInput().NeedsRestart() && plan.policy == protocol.Keep {
+		plan, _ = a.restart(plan)
+		plan.forCapacity = plan.policy == protocol.Delete
 	}
 	// Only the Pod's own report counts, because status.volume can have that of an earlier Pod.
 	if report := a.pod.report; report != nil && report.State == chroma.VolumeServerStalled && report.Restart {

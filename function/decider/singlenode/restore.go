@@ -13,6 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/feature/restore"
 	"github.com/function-chroma/function-chroma/function/shared/protocol"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	agentreport "github.com/function-chroma/function-chroma/internal/report"
 )
 
 // A filling is the part of a restore that the server's Pod does. Package restore decides whether one is pending.
@@ -67,10 +68,25 @@ func (w world) withRestore() world {
 		return w
 	}
 	if w.filling.replacesPod = seen.PodID != w.filling.work.PodID; !w.filling.replacesPod {
-		w.filling.progress = w.restore.WithChoices(progress)
+		w.filling.progress = w.restore.WithChoices(w.unlessVolumeGrows(progress))
 	}
 	w.filling.identity = identityFor(*w.filling.work, w.chroma.Spec)
 	return w
+}
+
+// unlessVolumeGrows returns the failure of a restore whose backup does not fit. While the volume grows, that is a wait.
+func (w world) unlessVolumeGrows(progress finding.Finding) finding.Finding {
+	result, size := agentreport.ReadRestore(progress.Detail), w.storage()
+	if result.Found != agentreport.FoundSmallVolume || result.Needs == nil {
+		return progress
+	}
+	hasGrown := size.Request > result.Needs.FileSystem/4*5 // The container has yet to run again.
+	isBlocked := w.memory.conditions[finding.CapacityAvailable].Status == metav1.ConditionFalse
+	if size.Ceiling > 0 && !isBlocked && (size.Grows() || hasGrown) {
+		return finding.New(finding.Restoring, nil).Adding("The volume grows first.")
+	}
+	progress.Detail = result.Message
+	return progress
 }
 
 func identityFor(work restore.Fill, spec chroma.ChromaSpec) objects.Identity {

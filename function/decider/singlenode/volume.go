@@ -6,6 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/decider/singlenode/growth"
 	"github.com/function-chroma/function-chroma/function/decider/singlenode/objects"
 	"github.com/function-chroma/function-chroma/function/decider/singlenode/pvc"
 )
@@ -33,6 +34,9 @@ func (w world) desiredPVC() objects.PVC {
 		Mark:        string(w.Owner.UID) + "/" + w.chroma.GetCreationTimestamp().UTC().Format(time.RFC3339),
 		AccessModes: []corev1.PersistentVolumeAccessMode{w.settings.PVCs.AccessMode},
 		Metadata:    storage.Metadata.OrEmpty(),
+	}
+	if size := w.storage().Desired(); size != storage.Size.Value() {
+		desired.Size = *growth.Quantity(size)
 	}
 	if storage.StorageClass != "" {
 		desired.StorageClass = &storage.StorageClass

@@ -140,7 +140,7 @@ func (r Restore) followPod(in feature.Input) Restore {
 }
 
 func (r Restore) afterSuccess(message string) Restore {
-	request, result, onCreate := r.request(), readResult(message), r.status.ID == chroma.RestoreOnCreate
+	request, result, onCreate := r.request(), report.ReadRestore(message), r.status.ID == chroma.RestoreOnCreate
 	if len(result.Agents) > 0 {
 		r.status.Agents, message = &result.Agents, result.Message
 	}

@@ -32,7 +32,7 @@ func (r Restore) defersSource() bool {
 
 // followSource turns to the source when the agent has proven that it is new, or a user has removed restoreOnCreate.
 func (r Restore) followSource(v Volume) Restore {
-	isNew := v.PodID == chroma.RestoreOnCreate && readResult(v.Failure).Found == report.FoundNewSource
+	isNew := v.PodID == chroma.RestoreOnCreate && report.ReadRestore(v.Failure).Found == report.FoundNewSource
 	isChosen := !r.restoresOnCreate() && !r.status.AwaitsServer() && v.Result == ""
 	if !r.defersSource() || !isNew && !isChosen {
 		return r

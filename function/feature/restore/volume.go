@@ -2,7 +2,6 @@ package restore
 
 import (
 	"cmp"
-	"encoding/json"
 
 	"k8s.io/apimachinery/pkg/types"
 
@@ -100,7 +99,7 @@ func (r Restore) fill(v Volume) Restore {
 	if r.keepsVolume(v) || v.PodID != r.Fill(v).PodID {
 		return r
 	}
-	result := readResult(v.Result)
+	result := report.ReadRestore(v.Result)
 	if result.Found == report.FoundRecords {
 		r.status.Snapshot = result.Snapshot
 		return r.enter(chroma.RestoreWriting, "")
@@ -124,12 +123,4 @@ func (r Restore) endFill(result report.Restore) Restore {
 }
 
 // HasRestoredFiles says whether a result of the container restore is about a backup of files.
-func HasRestoredFiles(message string) bool { return readResult(message).Found == "" }
-
-// readResult reads a termination message. After a restore of files, it is only a text.
-func readResult(message string) (result report.Restore) {
-	if json.Unmarshal([]byte(message), &result) != nil {
-		return report.Restore{Message: message}
-	}
-	return result
-}
+func HasRestoredFiles(message string) bool { return report.ReadRestore(message).Found == "" }

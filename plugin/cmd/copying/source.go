@@ -52,7 +52,7 @@ func reportedDamage(view *live.View) (found transfer.Suspicion) {
 		return found
 	}
 	reason := finding.Reason(live.ConditionOf(view.XR, string(finding.DataIntact)).Reason)
-	ofIndexes := reason == finding.IndexDamaged || reason == finding.IndexNotBuilt
+	ofIndexes := reason == finding.IndexDamaged || reason == finding.IndexNotBuilt || reason == finding.IndexLacksRoom
 	if ofIndexes || reason == finding.DatabaseDamaged || reason == finding.DataMissing || reason == finding.ServerStalled {
 		found.Cause = "its condition DataIntact reports " + string(reason)
 	}

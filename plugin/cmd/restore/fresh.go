@@ -14,6 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/shared/workload"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/job/backups"
 	"github.com/function-chroma/function-chroma/plugin/live"
@@ -99,6 +100,11 @@ func (o *options) fillingFailure(v *live.View) error {
 	container := fillingOf(v)
 	switch ended := protocol.Terminated(container); {
 	case ended == nil || ended.ExitCode == 0:
+	case report.ReadRestore(ended.Message).Found == report.FoundSmallVolume:
+		if live.ConditionOf(v.Reported(), string(finding.ServerReady)).Reason == string(finding.RestoreFailed) { // Otherwise the volume grows.
+			return exit.Errorf(exit.Unhealthy, "%s Kubernetes repeats the restore. To give it up: %s",
+				report.ReadRestore(ended.Message).Message, deleteCommand(v))
+		}
 	case hasOlderFunction(v.Reported()) && finding.SaysOnlyFiles.In(ended.Message):
 		return exit.Errorf(exit.Refused, "%s. %s\nThen delete the empty Chroma, and run the command again: %s",
 			onlyFiles, upgradeFunction, deleteCommand(v))

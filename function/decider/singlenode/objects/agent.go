@@ -5,6 +5,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -20,8 +21,8 @@ const (
 	// Watch keeps Chroma's log while the server runs. It is no sidecar, because the kubelet starts the server up to a
 	// second after a sidecar.
 	Watch = "watch"
-	// Report ends to report a changed status of the volume. Only a Pod whose Watch is the proxy has it: the proxy must not
-	// end.
+	// Report ends to report a changed status of the volume. Only a Pod whose Watch must not end has it: the proxy, or
+	// one that follows a growing volume.
 	Report = "report"
 )
 
@@ -44,9 +45,16 @@ func WithAgent(
 				applycorev1.VolumeMount().WithName(workload.VolumeTmp).WithMountPath("/tmp"),
 			)
 	}
-	prepare := container(Prepare, &args)
+	limit := applycorev1.ResourceFieldSelector().WithContainerName(Container).WithResource("limits.memory")
+	environment := []*applycorev1.EnvVarApplyConfiguration{
+		applycorev1.EnvVar().WithName(arguments.VariableVolume).WithValue(*pod.Namespace + "/" + *pod.Name),
+		applycorev1.EnvVar().WithName(arguments.VariableMemoryLimit).
+			WithValueFrom(applycorev1.EnvVarSource().WithResourceFieldRef(limit.WithDivisor(resource.MustParse("1")))),
+	}
+	prepare := container(Prepare, &args).WithEnv(environment...)
 	prepare.Resources = server.Resources // It ends before the server starts, so the Pod needs no more than without it.
 	watch := container(Watch, &arguments.Watch{Folder: DataPath}).
+		WithEnv(environment...).
 		WithPorts(
 			applycorev1.ContainerPort().WithName(workload.AgentPortName).
 				WithProtocol(corev1.ProtocolTCP).
@@ -80,6 +88,13 @@ func WithReport(
 	needs corev1.ResourceRequirements,
 ) *applycorev1.PodApplyConfiguration {
 	prepare := pod.Spec.InitContainers[0]
+	for i := range pod.Spec.Containers {
+		if container := &pod.Spec.Containers[i]; *container.Name == Watch {
+			watch, _ := arguments.Parse[arguments.Watch](container.Args) // This package wrote them.
+			watch.Reported = watch.Tokens == ""                          // The proxy never ends for a report.
+			container.Args = arguments.Write(&watch)
+		}
+	}
 	pod.Spec.WithContainers(applycorev1.Container().
 		WithName(Report).
 		WithImage(*prepare.Image).

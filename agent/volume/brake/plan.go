@@ -1,0 +1,54 @@
+package brake
+
+import (
+	"time"
+
+	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
+)
+
+// nearEnd is the room below which a volume gets the brake. No client writes that much between two looks of the agent.
+const nearEnd = 2 << 30
+
+// reserve is the space that additions leave free, for deletions, journals and restarts.
+func reserve(disk filesystem.Space) float64 { return min(disk.Size/10, 4<<30) }
+
+// Room returns the bytes that additions may still take, given those that the indexes have yet to save. It can be
+// negative. The log can use the free pages of the database, but half of the reserve must be outside it.
+func Room(disk filesystem.Space, unsaved int64) int64 {
+	return int64(disk.Free+min(disk.FreePages, reserve(disk)/2)-reserve(disk)) - unsaved
+}
+
+// IsFarFromFull says whether a volume needs no brake, and loses the one that it has.
+func IsFarFromFull(disk filesystem.Space) bool { return Room(disk, 0) > 2*nearEnd }
+
+// A Situation is what decides the next budget.
+type Situation struct {
+	Disk    filesystem.Space
+	Unsaved int64
+	Stored  Budget
+	// WasFull is the last result.
+	WasFull bool
+	Now     time.Time
+}
+
+// Plan returns the next budget, and whether the volume is full. The budget is the stored one unless that is far off,
+// because each write beside the server makes its requests wait.
+//
+// The budget reaches a little into the reserve. Otherwise the last batch of a client would be refused while the agent
+// still sees room, and nobody would report a full volume. The same margin keeps a full volume from changing back at once.
+func Plan(s Situation) (next Budget, full bool) {
+	room, margin := Room(s.Disk, s.Unsaved), int64(reserve(s.Disk)/4)
+	if IsFarFromFull(s.Disk) || s.Stored.Until.IsZero() && room > nearEnd {
+		return Budget{}, false
+	}
+	next = Budget{Bytes: room + margin, Until: s.Now.Add(lease).Truncate(time.Second)}
+	if full = room <= 0 || s.WasFull && room < margin; full {
+		next.Bytes = 0
+	}
+	isFresh := s.Stored.Until.Sub(s.Now) > lease/2 && s.Stored.Until.Sub(s.Now) <= lease
+	isClose := s.Stored.Bytes >= next.Bytes*3/4 && s.Stored.Bytes <= next.Bytes+min(margin, next.Bytes/2)
+	if isFresh && isClose {
+		return s.Stored, full
+	}
+	return next, full
+}

@@ -1,0 +1,183 @@
+package keeper
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	"github.com/function-chroma/function-chroma/agent/volume/brake"
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
+	"github.com/function-chroma/function-chroma/agent/volume/leftover"
+	"github.com/function-chroma/function-chroma/agent/volume/loss"
+	"github.com/function-chroma/function-chroma/agent/volume/needs"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/agent/volume/state"
+	"github.com/function-chroma/function-chroma/internal/sizing"
+)
+
+const (
+	// GaugeInterval is how often to call Gauge.Look.
+	GaugeInterval = 250 * time.Millisecond
+	// quietInterval is how often a Gauge opens the database while nothing seems to change.
+	quietInterval = 3 * time.Second
+	// fullAfter is how long the volume must be full until that is reported. The compaction can be just behind.
+	fullAfter = 3 * time.Second
+	// restartAfter is how long the compaction gets to free the space of deleted records, before a restart does.
+	restartAfter = 30 * time.Second
+)
+
+// A Gauge follows the space and the memory of a running server. It sets the brake, and notes the server's needs.
+type Gauge struct {
+	// Folder of the volume, and its Name for the errors of clients.
+	Folder, Name string
+	// Memory returns what the server uses, and its limit. 0: unknown.
+	Memory func() (used, limit int64)
+	// State is locked while its file changes.
+	State sync.Locker
+	// Changed gets a value after the needs have changed, unless it has one. It can be nil.
+	Changed chan<- struct{}
+
+	// disk and looked are from the last look at the database.
+	disk   filesystem.Space
+	looked time.Time
+	// fullSince is zero while the volume has room.
+	fullSince             time.Time
+	unsaved, deletedSpace paced
+	// deleted is the last result for deletedSpace that was above zero, and deletedSince its time.
+	deleted      int64
+	deletedSince time.Time
+}
+
+// A paced value is kept twenty times as long as reading it took.
+type paced struct {
+	value int64
+	until time.Time
+}
+
+func (p *paced) get(read func() (int64, error)) (_ int64, err error) {
+	if began := time.Now(); began.After(p.until) {
+		p.value, err = read()
+		p.until = time.Now().Add(20 * time.Since(began))
+	}
+	return p.value, err
+}
+
+// Look at the volume and the memory. It leaves data of an unknown format, and a damaged database, alone.
+func (g *Gauge) Look(ctx context.Context) (err error) {
+	disk, err := filesystem.Read(g.Folder)
+	if err != nil {
+		return err
+	}
+	now := needs.Observation{}
+	now.Memory, now.Limit = g.Memory()
+	s, err := state.Read(g.Folder)
+	isQuiet := disk.Free == g.disk.Free || brake.IsFarFromFull(disk)
+	isNewNeed := s.Needs.Memory == 0 && sizing.NearLimit(now.Memory, now.Limit)
+	if err != nil || isQuiet && !isNewNeed && time.Since(g.looked) < quietInterval {
+		return err
+	}
+	if !s.MayAddTables() || s.Migration.Pending || loss.IsMarked(g.Folder) {
+		return nil
+	}
+	db, err := chromadb.Open(ctx, g.Folder, sqlite.OpenRunning)
+	if err != nil {
+		return unlessUnready(err)
+	}
+	defer func() { err = errors.Join(err, db.Close()) }()
+	if _, err := chromadb.KeepsLog(ctx, db); err != nil { // A write would stop a server that is creating its tables.
+		return unlessUnready(err)
+	}
+	g.disk, g.looked = disk, time.Now()
+	if err := g.setBrake(ctx, db, s, &now); err != nil {
+		return err
+	}
+	if isNewNeed || now.Full {
+		if err := g.findDeleted(ctx, db, s, &now); err != nil {
+			return err
+		}
+	}
+	return g.note(s, now)
+}
+
+func unlessUnready(err error) error {
+	if errors.Is(err, chromadb.ErrEmpty) || errors.Is(err, chromadb.ErrUnknownFormat) {
+		return nil
+	}
+	return err
+}
+
+// setBrake for the space that the volume has now.
+func (g *Gauge) setBrake(ctx context.Context, db *sqlite.Running, s state.State, now *needs.Observation) (err error) {
+	at := brake.Situation{WasFull: !g.fullSince.IsZero() || s.Needs.Full, Now: time.Now()}
+	if at.Disk, err = sqlite.Space(ctx, db); err != nil {
+		return err
+	}
+	if !brake.IsFarFromFull(at.Disk) {
+		at.Unsaved, err = g.unsaved.get(func() (int64, error) { return brake.Unsaved(ctx, db) })
+	}
+	stored, readErr := brake.Read(ctx, db)
+	starts, startsErr := chromadb.Starts(ctx, db)
+	if err := errors.Join(err, readErr, startsErr); err != nil {
+		return err
+	}
+	at.Stored = stored
+	next, full := brake.Plan(at)
+	if !next.Until.IsZero() && starts < s.FirstStart { // The server of this Pod has yet to start.
+		next.Starts = 1
+	}
+	switch {
+	case !full:
+		g.fullSince = time.Time{}
+	case g.fullSince.IsZero():
+		g.fullSince = at.Now
+	}
+	now.Disk, now.Unsaved = at.Disk, at.Unsaved
+	now.Full = full && (s.Needs.Full || time.Since(g.fullSince) > fullAfter)
+	if next == stored {
+		return nil
+	}
+	how := sqlite.Write{Timeout: time.Second, WithoutReaders: true, Insist: 5 * time.Second, Stop: ctx.Done()}
+	return db.Write(ctx, how, func(db sqlite.Writer) error { return brake.Write(ctx, db, next, g.Name) })
+}
+
+// findDeleted data that only a restart frees. Its space counts once the deletions have ended some time ago.
+func (g *Gauge) findDeleted(ctx context.Context, db sqlite.Reader, s state.State, now *needs.Observation) error {
+	left, err := leftover.Read(ctx, db)
+	now.DeletedMemory = left.Memory
+	if err != nil || !now.Full {
+		return err
+	}
+	inIndexes, err := g.deletedSpace.get(func() (int64, error) {
+		_, bytes, err := needs.Shrinkable(ctx, db)
+		return bytes, err
+	})
+	deleted := left.Size
+	if s.Log.HasVectors() {
+		deleted += max(0, inIndexes-s.Unshrunk)
+	}
+	if deleted != g.deleted {
+		g.deleted, g.deletedSince = deleted, time.Now()
+	}
+	if time.Since(g.deletedSince) > restartAfter {
+		now.DeletedSpace = deleted
+	}
+	return err
+}
+
+// note the needs in the state, if they have changed.
+func (g *Gauge) note(s state.State, now needs.Observation) error {
+	next := needs.Next(s.Needs, now)
+	if next == s.Needs {
+		return nil
+	}
+	g.State.Lock()
+	defer g.State.Unlock()
+	err := state.Update(g.Folder, func(s *state.State) { s.Needs, s.Changed = next, true })
+	select {
+	case g.Changed <- struct{}{}:
+	default:
+	}
+	return err
+}

@@ -1,0 +1,44 @@
+package needs
+
+import (
+	"context"
+
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/internal/sizing"
+)
+
+// Memory estimates what the server needs when it has loaded the indexes. It counts no records, so it is quick.
+func Memory(db sqlite.Reader, collections []chromadb.Collection) int64 {
+	total := int64(sizing.ServerMemory)
+	for i := range collections {
+		if c := &collections[i]; c.Dimension > 0 {
+			stored := storedIn(db, c)
+			total += sizing.IndexMemory(1, stored, stored*int64(c.Parameters.ElementSize()-sizing.LinkMemory))
+		}
+	}
+	return total
+}
+
+func storedIn(db sqlite.Reader, c *chromadb.Collection) int64 {
+	return hnsw.VectorsSize(chromadb.IndexFolder(db, c)) / int64(c.Parameters.ElementSize())
+}
+
+// Shrinkable returns the collections of whose index a fifth or more is deleted vectors, and the size of those.
+func Shrinkable(ctx context.Context, db sqlite.Reader) (found []chromadb.Collection, bytes int64, err error) {
+	const fewest = 1000 // A new index has room for some vectors that it does not have yet.
+	collections, err := chromadb.Collections(ctx, db)
+	for i := 0; i < len(collections) && err == nil; i++ {
+		c, records := &collections[i], int64(0)
+		stored := storedIn(db, c)
+		if stored < fewest {
+			continue
+		}
+		records, err = db.Number(ctx, `SELECT count(*) FROM embeddings WHERE segment_id = ?`, c.MetadataSegment)
+		if deleted := stored - records; err == nil && deleted >= stored/5 {
+			found, bytes = append(found, *c), bytes+deleted*int64(c.Parameters.ElementSize())
+		}
+	}
+	return found, bytes, err
+}

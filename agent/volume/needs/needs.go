@@ -1,0 +1,47 @@
+// Package needs finds out whether the server needs more space or memory, or a restart that frees some.
+package needs
+
+import (
+	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/sizing"
+)
+
+// An Observation of a server. Sizes are in bytes.
+type Observation struct {
+	Disk filesystem.Space
+	// Unsaved is the space that the indexes take at their next save.
+	Unsaved int64
+	// Full says that the brake refuses additions.
+	Full bool
+	// Memory that the server uses, and its Limit. 0: unknown.
+	Memory, Limit int64
+	// DeletedMemory and DeletedSpace are what a restart would free.
+	DeletedMemory, DeletedSpace int64
+}
+
+// Next returns the needs after an observation. Each change restarts a container to report it, so a need stays until it
+// is clearly over, and one that a larger volume has met stays too.
+func Next(last v1alpha1.Needs, now Observation) v1alpha1.Needs {
+	next, size := last, int64(now.Disk.Size)
+	// Indexes cannot use the free pages of the database, so those count only while the file system has room too.
+	free := min(now.Disk.Free+now.Disk.FreePages, 2*now.Disk.Free) - float64(now.Unsaved)
+	// The size of some file systems changes a little as they fill.
+	isSameVolume := size <= last.FileSystem+last.FileSystem/50
+	switch {
+	case (free < now.Disk.Size/3 || now.Full) && !isSameVolume:
+		next.Size, next.FileSystem = 2*size, size
+	case free > now.Disk.Size*0.45 && isSameVolume && !last.IndexLacksRoom:
+		next.Size, next.FileSystem = 0, 0
+	}
+	next.Full = now.Full
+	next.RestartBuildsIndex = last.RestartBuildsIndex || last.IndexLacksRoom && !isSameVolume
+	next.RestartFreesSpace = now.Full && (last.RestartFreesSpace || now.DeletedSpace > size/20)
+	switch isNear := sizing.NearLimit(now.Memory, now.Limit); {
+	case isNear && last.Memory == 0:
+		next.Memory, next.RestartFreesMemory = now.Memory, now.DeletedMemory > now.Limit/5
+	case now.Memory > 0 && now.Memory < now.Limit*2/3:
+		next.Memory, next.RestartFreesMemory = 0, false
+	}
+	return next
+}

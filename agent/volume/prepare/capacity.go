@@ -1,0 +1,66 @@
+package prepare
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/function-chroma/function-chroma/agent/volume/brake"
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
+	"github.com/function-chroma/function-chroma/agent/volume/needs"
+	"github.com/function-chroma/function-chroma/agent/volume/repair"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/agent/volume/state"
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+)
+
+// prepareCapacity sets the brake before the first request, and returns the needs of the next server. lacking is the
+// size of the indexes that did not fit. It also returns the size of the deleted vectors that stay on a full volume.
+func prepareCapacity(
+	ctx context.Context, db *sqlite.Stopped, options Options, lacking int64,
+) (found v1alpha1.Needs, unshrunk int64, err error) {
+	disk, spaceErr := sqlite.Space(ctx, db)
+	unsaved, unsavedErr := brake.Unsaved(ctx, db)
+	collections, listErr := chromadb.Collections(ctx, db)
+	starts, startsErr := chromadb.Starts(ctx, db)
+	if err := errors.Join(spaceErr, unsavedErr, listErr, startsErr); err != nil {
+		return found, 0, err
+	}
+	budget, full := brake.Plan(brake.Situation{Disk: disk, Unsaved: unsaved, Now: time.Now()})
+	found = needs.Next(found, needs.Observation{
+		Disk: disk, Unsaved: unsaved, Full: full, Memory: needs.Memory(db, collections), Limit: options.MemoryLimit,
+	})
+	if lacking > 0 {
+		found.IndexLacksRoom, found.FileSystem = true, int64(disk.Size)
+		found.Size = 2 * max(found.FileSystem, int64(disk.Size-disk.Free)+lacking)
+	}
+	if isShortForIndexes(disk) {
+		_, unshrunk, err = needs.Shrinkable(ctx, db)
+	}
+	if starts == 0 || budget.Until.IsZero() { // Chroma 0.x lacks a table that the brake needs.
+		return found, unshrunk, err
+	}
+	budget.Starts = 1
+	return found, unshrunk, errors.Join(err, brake.Write(ctx, db, budget, options.Name))
+}
+
+// isShortForIndexes says whether the space outside the database is short.
+func isShortForIndexes(disk filesystem.Space) bool {
+	disk.FreePages = 0
+	return disk.Short()
+}
+
+// shrinkIndexes builds those again that have many deleted vectors. On a volume that cannot grow, that is the only way
+// to their space. After a failure, an index is unchanged, or is built at the next start.
+func shrinkIndexes(ctx context.Context, db *sqlite.Stopped, host state.Host) error {
+	disk, err := filesystem.Read(db.Folder())
+	if err != nil || !isShortForIndexes(disk) {
+		return err
+	}
+	collections, _, err := needs.Shrinkable(ctx, db)
+	for _, collection := range collections {
+		err = errors.Join(err, repair.Shrink(ctx, db, collection, host))
+	}
+	return err
+}
