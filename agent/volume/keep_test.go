@@ -73,7 +73,8 @@ func TestKeep(t *testing.T) {
 		{"after chroma vacuum, before the first index write", purge(true), true, true},
 		{"after index writes", write("first"), true, true},
 		{"after chroma vacuum", purge(true), true, false},
-		{"almost full", occupy, false, false},
+		{"almost full", occupy, true, false},
+		{"almost full, after an earlier agent has given up the log", purge(true), false, false},
 		{"with free space again", func() { must(t, os.Remove(filepath.Join(folder, filler))) }, true, false},
 		{"after a reset", func() { must(t, chroma.Reset(t.Context())) }, true, true},
 	}

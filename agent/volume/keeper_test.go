@@ -296,10 +296,11 @@ func TestHistoryGivesWayFirst(t *testing.T) {
 	must(t, err)
 	occupy(int(disk.Free - disk.Size/10))
 	n.keep(time.Hour)
-	want("if the present data does not fit", v1alpha1.VolumeLogIncomplete, false)
+	if status := n.restart(options()); status.State != v1alpha1.VolumeIntact || status.Needs == nil || status.Needs.Size == 0 {
+		t.Errorf("if the present data does not fit: want the protection, and a larger size, got %+v", status)
+	}
 	occupy(0)
 	n.restart(options())
-	want("with space again", v1alpha1.VolumeIntact, false)
 	if diff := cmp.Diff(content, contentOf(t, n.chroma, "documents")); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
 	}
@@ -315,7 +316,9 @@ func TestFullVolumeIsProtectedAgain(t *testing.T) {
 			folder, occupy := smallVolume(t)
 			n := startNightly(t, folder, 2000)
 			n.write(12)
+			n.number(`DELETE FROM function_chroma_budget`) // That agent has no brake.
 			occupy()
+			n.number(`UPDATE embeddings_queue_config SET config_json_str = ?`, chromadb.SettingFor(true))
 			must(t, keeper.Keep(t.Context(), folder))
 			if s, err := state.Read(folder); err != nil || s.Prepared.State != v1alpha1.VolumeLogIncomplete {
 				t.Fatalf("want a volume that is full, got %+v: %v", s.Prepared, err)

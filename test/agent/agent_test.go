@@ -179,7 +179,7 @@ func TestNewVolumeKeepsLogFromFirstWrite(t *testing.T) {
 			}
 			found := describe(t, url)
 			want := report.Volume{
-				Size: found.Size, Free: found.Free, LogSize: found.LogSize, FreePages: found.FreePages,
+				Size: found.Size, Free: found.Free, Room: found.Room, LogSize: found.LogSize, FreePages: found.FreePages,
 				IndexMemory: 5_064_000, HistorySince: found.HistorySince, Compact: found.Compact, Settings: &report.Settings{},
 				LogKept: true, Collections: 1, Records: 3000, VectorSize: 3000 * 32 * 4,
 				Prepared: &v1alpha1.VolumeStatus{State: v1alpha1.VolumeEmpty}, Product: v1alpha1.ProductChroma, Version: version,

@@ -92,6 +92,8 @@ func disturbances() []action {
 		{10, action{"spec: size", (*run).setSize}},
 		{10, action{"spec: priority class", (*run).setPriority}},
 		{12, action{"spec: resources", (*run).setResources}},
+		{14, action{"spec: ceilings", (*run).setCeilings}},
+		{120, action{"data outgrows the sizes", (*run).outgrow}},
 		{14, action{"spec: labels and annotations", (*run).setMetadata}},
 		{6, action{"spec: pull Secret", (*run).switchPullSecret}},
 		{6, action{"manual: PVC enlarged", (*run).enlargePVC}},

@@ -66,6 +66,10 @@ func deeds() map[string]deed {
 			reason: "The status notes the loss before another Pod fills the volume.", image: image159,
 			prepare: withSavedData(true), do: (*run).emptyVolume, done: (*run).isRestored,
 		},
+		"Growth": {
+			reason: "The status has the larger limit before the old Pod goes.", image: image159,
+			prepare: withCeilings("80Gi", "8Gi"), do: func(r *run) { r.did(r.need(r.shortage())) }, done: (*run).hasDoubled,
+		},
 		"DeclarationOfAnIncident": {
 			reason: "The declaration ends the incident in both places, and the edited Pod is replaced.", image: image159,
 			prepare: func(r *run) {

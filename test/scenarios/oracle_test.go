@@ -55,6 +55,8 @@ type oracle struct {
 	compactRestarts map[string]bool
 	// stalled Pods, whose agents have asked for a restart.
 	stalled map[types.UID]bool
+	// mostDisk and mostMemory are the largest sizes that a spec has allowed.
+	mostDisk, mostMemory int64
 	// muted while the cluster is restored.
 	muted      bool
 	violations violations
@@ -254,6 +256,7 @@ func (o *oracle) changed(c store.Change) {
 	case kindChroma.Kind, kindXChroma.Kind:
 		o.noteChroma(c)
 		o.statusChanged(c)
+		o.checkCeilings(c)
 		o.checkRestoreHolds(c)
 	case "CronJob":
 		o.checkRestoreHolds(c)
@@ -469,6 +472,7 @@ func (o *oracle) pvcChanged(c store.Change) {
 			o.violatef(rulePVCKept, "the lost PVC %s was replaced by an empty one", lost)
 		}
 	case store.OutcomeUpdated:
+		o.checkGrownPVC(c)
 	}
 }
 

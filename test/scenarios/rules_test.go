@@ -28,6 +28,7 @@ const (
 	ruleGatewayFirst
 	ruleGatewayPolicy
 	ruleRestoreHolds
+	ruleCeilings
 )
 
 // A violation of a rule.

@@ -14,6 +14,9 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 )
 
+// Names is the pattern of the table and the triggers, for SQLite's GLOB.
+const Names = "function_chroma_budget*"
+
 // lease is how long a budget counts. It ends by itself, so that an agent that does not run stops no writes.
 const lease = 10 * time.Minute
 
@@ -84,7 +87,7 @@ func Write(ctx context.Context, db sqlite.Writer, budget Budget, volume string) 
 
 // Remove the brake. It writes nothing if there is none.
 func Remove(ctx context.Context, db sqlite.Writer) error {
-	parts, err := db.Number(ctx, `SELECT count(*) FROM sqlite_schema WHERE name GLOB 'function_chroma_budget*'`)
+	parts, err := db.Number(ctx, `SELECT count(*) FROM sqlite_schema WHERE name GLOB ?`, Names)
 	if err != nil || parts == 0 {
 		return err
 	}

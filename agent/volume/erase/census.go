@@ -19,7 +19,7 @@ func cleanTables() []string {
 		"embeddings_queue_config", "migrations", "acquire_write", "maintenance_log", "sqlite_sequence",
 		"function_chroma_history", "function_chroma_collections", "function_chroma_erasures", "function_chroma_leftovers",
 		"function_chroma_edits", "function_chroma_deleted", "function_chroma_segments", "function_chroma_settings",
-		"function_chroma_batches", "function_chroma_positions",
+		"function_chroma_batches", "function_chroma_positions", "function_chroma_budget",
 	}
 }
 

@@ -93,7 +93,7 @@ func eraseDatabase(ctx context.Context, db *sqlite.Stopped, host state.Host, kee
 	if err != nil {
 		return left, err
 	}
-	if err := shrink(ctx, db, left.collections); err != nil {
+	if err := Shrink(ctx, db, left.collections); err != nil {
 		return left, err
 	}
 	collections, err := chromadb.Positions(ctx, db)

@@ -14,9 +14,9 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 )
 
-// shrink the database. Unlike VACUUM, a copy needs no journal and no temporary file of the same size. The indexes of the
+// Shrink the database. Unlike VACUUM, a copy needs no journal and no temporary file of the same size. The indexes of the
 // collections that are left keep their times, which show how old a damaged index is.
-func shrink(ctx context.Context, db *sqlite.Stopped, left []chromadb.Collection) (err error) {
+func Shrink(ctx context.Context, db *sqlite.Stopped, left []chromadb.Collection) (err error) {
 	file := filepath.Join(db.Folder(), sqlite.Database)
 	copied := filepath.Join(db.Folder(), repair.FileShrunk)
 	info, err := os.Stat(file)

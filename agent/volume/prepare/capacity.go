@@ -7,6 +7,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/brake"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/erase"
 	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
 	"github.com/function-chroma/function-chroma/agent/volume/needs"
 	"github.com/function-chroma/function-chroma/agent/volume/repair"
@@ -49,6 +50,25 @@ func prepareCapacity(
 func isShortForIndexes(disk filesystem.Space) bool {
 	disk.FreePages = 0
 	return disk.Short()
+}
+
+// giveUpLog of a volume that is short of space. The server would delete it only after a write, and would leave its
+// pages in the database, where no index can use them. If the smaller database does not fit, the pages stay.
+func giveUpLog(ctx context.Context, db *sqlite.Stopped, collections []chromadb.Collection) error {
+	disk, err := sqlite.Space(ctx, db)
+	if err != nil || !isShortForIndexes(disk) {
+		return err
+	}
+	for _, c := range collections {
+		c.Applied = min(c.Applied, c.Indexed-1) // The index still needs the later entries.
+		if err := chromadb.Purge(ctx, db, &c); err != nil {
+			return err
+		}
+	}
+	if disk, err = sqlite.Space(ctx, db); err == nil && disk.FreePages > disk.Size/20 {
+		_ = erase.Shrink(ctx, db, nil) // It works on a copy.
+	}
+	return err
 }
 
 // shrinkIndexes builds those again that have many deleted vectors. On a volume that cannot grow, that is the only way

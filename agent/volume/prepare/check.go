@@ -164,10 +164,14 @@ func checkAndRepair(
 	if err := repair.Collections(ctx, db, unchecked, options.Host, found); err != nil {
 		return nil, err
 	}
-	if found.LogComplete() {
-		if err := shrinkIndexes(ctx, db, options.Host); err != nil {
-			return nil, err
-		}
+	switch {
+	case found.LogComplete():
+		err = shrinkIndexes(ctx, db, options.Host)
+	case !options.KeepLog && found.HasOnlyIntactIndexes():
+		err = giveUpLog(ctx, db, collections)
+	}
+	if err != nil {
+		return nil, err
 	}
 	return found, finishLog(ctx, db, collections, last.IsCopy(options.Host) || edits.Any(), found)
 }

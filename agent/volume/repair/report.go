@@ -166,3 +166,8 @@ func (r *Report) worst() v1alpha1.VolumeStatus {
 		return v1alpha1.VolumeStatus{State: v1alpha1.VolumeIntact}
 	}
 }
+
+// HasOnlyIntactIndexes says whether the check has left no index in doubt.
+func (r *Report) HasOnlyIntactIndexes() bool {
+	return len(r.Damaged)+len(r.NotBuilt)+len(r.Unknown) == 0 && !r.OnlyInLog && r.Failure == ""
+}

@@ -57,6 +57,7 @@ func fullState() State {
 		Start: Start{
 			Host: Host{Boot: "a", PVC: "1"}, KeepLog: true, Tuning: v1alpha1.TuningStandard, FirstStart: 2, ReportedStart: 3, Prepared: &v1alpha1.VolumeStatus{State: v1alpha1.VolumeIntact},
 			Unprotected: "doubt", Stall: &Stall{Collections: []string{"docs"}, Restart: true, Torn: true}, Changed: true, Synced: "digest",
+			Needs: v1alpha1.Needs{Size: 400, FileSystem: 200, Full: true}, Unshrunk: 5,
 		},
 	}
 }

@@ -1,0 +1,65 @@
+package brake
+
+import (
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
+)
+
+func TestPlan(t *testing.T) {
+	const gibibyte = 1 << 30
+	now := time.Unix(1_800_000_000, 0)
+	renewed, fresh := now.Add(lease), now.Add(lease-time.Minute)
+	small := func(free, pages float64) filesystem.Space {
+		return filesystem.Space{Size: 1000, Free: free, FreePages: pages}
+	}
+	large := func(free float64) filesystem.Space {
+		return filesystem.Space{Size: 100 * gibibyte, Free: free * gibibyte}
+	}
+	cases := map[string]struct {
+		in   Situation
+		want Budget
+		full bool
+	}{
+		"Room":               {in: Situation{Disk: small(500, 0)}, want: Budget{Bytes: 425, Until: renewed}},
+		"UnsavedIndex":       {in: Situation{Disk: small(500, 0), Unsaved: 300}, want: Budget{Bytes: 125, Until: renewed}},
+		"Full":               {in: Situation{Disk: small(100, 0)}, want: Budget{Until: renewed}, full: true},
+		"FullAfterSave":      {in: Situation{Disk: small(500, 0), Unsaved: 400}, want: Budget{Until: renewed}, full: true},
+		"OnlyPagesAreFree":   {in: Situation{Disk: small(40, 600)}, want: Budget{Until: renewed}, full: true},
+		"PagesHelp":          {in: Situation{Disk: small(90, 600)}, want: Budget{Bytes: 65, Until: renewed}},
+		"HardlyAnyRoomAgain": {in: Situation{Disk: small(110, 0), WasFull: true}, want: Budget{Until: renewed}, full: true},
+		"RoomAgain":          {in: Situation{Disk: small(200, 0), WasFull: true}, want: Budget{Bytes: 125, Until: renewed}},
+		"StoredIsClose": {
+			in: Situation{Disk: small(500, 0), Stored: Budget{Bytes: 400, Until: fresh}}, want: Budget{Bytes: 400, Until: fresh},
+		},
+		"StoredIsTooLarge": {
+			in: Situation{Disk: small(500, 0), Stored: Budget{Bytes: 500, Until: fresh}}, want: Budget{Bytes: 425, Until: renewed},
+		},
+		"StoredEndsSoon": {
+			in:   Situation{Disk: small(500, 0), Stored: Budget{Bytes: 425, Until: now.Add(time.Minute)}},
+			want: Budget{Bytes: 425, Until: renewed},
+		},
+		"ClockWentBack": {
+			in:   Situation{Disk: small(500, 0), Stored: Budget{Bytes: 425, Until: now.Add(time.Hour)}},
+			want: Budget{Bytes: 425, Until: renewed},
+		},
+		"FarFromFull": {in: Situation{Disk: large(9), Stored: Budget{Bytes: 1, Until: fresh}}},
+		"NotYetNear":  {in: Situation{Disk: large(7)}},
+		"StaysNear": {
+			in: Situation{Disk: large(7), Stored: Budget{Bytes: 1, Until: fresh}}, want: Budget{Bytes: 4 * gibibyte, Until: renewed},
+		},
+		"LargestReserve": {in: Situation{Disk: large(5)}, want: Budget{Bytes: 2 * gibibyte, Until: renewed}},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			tc.in.Now = now
+			got, full := Plan(tc.in)
+			if diff := cmp.Diff(tc.want, got) + cmp.Diff(tc.full, full); diff != "" {
+				t.Errorf("-want, +got:\n%s", diff)
+			}
+		})
+	}
+}

@@ -1,0 +1,292 @@
+package agent
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"golang.org/x/sys/unix"
+
+	"github.com/function-chroma/function-chroma/agent/volume/brake"
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/test/support/level"
+	"github.com/function-chroma/function-chroma/test/support/server"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/skip"
+)
+
+// A filling fixture has a small volume, a continuous backup, and no proxy.
+type filling struct {
+	*shipping
+
+	// kept has the batches that the server has acknowledged, and that were not deleted.
+	kept []int
+	next int
+}
+
+const wideBatch, wideDimension = 100, 1536
+
+func mountSmall(t testing.TB, folder string, megabytes int, flags uintptr) {
+	t.Helper()
+	if os.Getuid() != 0 {
+		skip.CannotRunf(t, "needs root to mount a small file system")
+	}
+	must(t, unix.Mount("tmpfs", folder, "tmpfs", flags, fmt.Sprintf("size=%dm", megabytes)))
+	if flags == 0 {
+		t.Cleanup(func() { must(t, unix.Unmount(folder, unix.MNT_DETACH)) })
+	}
+}
+
+func startFilling(t testing.TB, version string) *filling {
+	t.Helper()
+	f := newFixture(t, version)
+	f.continuous = true
+	mountSmall(t, f.folder, 80, 0)
+	f = f.serve()
+	collection, err := f.chroma.CreateCollection(t.Context(), client.Collection{
+		Name: "wide", Configuration: []byte(`{"hnsw":{"ef_construction":8,"max_neighbors":4}}`),
+	})
+	must(t, err)
+	f.collection = collection.ID
+	s := &shipping{fixture: f, secret: f.store.secret("demo", password), interval: time.Second}
+	s.ship()
+	s.awaitSaved()
+	return &filling{shipping: s}
+}
+
+func wide(batch int) (records client.Records) {
+	for i := batch * wideBatch; i < (batch+1)*wideBatch; i++ {
+		vector := make([]float32, wideDimension)
+		copy(vector, vectorOf(i))
+		records.IDs, records.Embeddings = append(records.IDs, strconv.Itoa(i)), append(records.Embeddings, vector)
+	}
+	return records
+}
+
+func (f *filling) addBatch() error {
+	f.next++
+	err := f.chroma.Add(f.Context(), f.collection, wide(f.next))
+	if err == nil {
+		f.kept = append(f.kept, f.next)
+	}
+	return err
+}
+
+// fill the volume with four clients that do not pause, until the agent reports it as full.
+func (f *filling) fill() {
+	f.Helper()
+	f.await("a full volume", func() bool {
+		var clients sync.WaitGroup
+		errs := make([]error, 4)
+		for i := range errs {
+			clients.Go(func() { errs[i] = f.chroma.Add(f.Context(), f.collection, wide(f.next+1+i)) })
+		}
+		clients.Wait()
+		for _, err := range errs {
+			if f.next++; err == nil {
+				f.kept = append(f.kept, f.next)
+			} else if !strings.Contains(err.Error(), brake.Message(f.folder)) {
+				f.Fatalf("want the error of the brake, got %v", err)
+			}
+		}
+		return f.needs().Full
+	})
+}
+
+func (f *filling) needs() v1alpha1.Needs {
+	if needs := describe(f, f.agent).Prepared.Needs; needs != nil {
+		return *needs
+	}
+	return v1alpha1.Needs{}
+}
+
+// wantKept batches on a server, and no part of another one.
+func (f *filling) wantKept(chroma *client.Client) {
+	f.Helper()
+	if got, err := chroma.Count(f.Context(), f.collection); err != nil || got != len(f.kept)*wideBatch {
+		f.Fatalf("want %d records, got %d: %v", len(f.kept)*wideBatch, got, err)
+	}
+	for _, batch := range f.kept {
+		want := wide(batch)
+		got, err := chroma.Get(f.Context(), f.collection, client.Selection{IDs: want.IDs[:1], Include: []string{"embeddings"}})
+		if diff := cmp.Diff(want.Embeddings[:1], got.Embeddings); err != nil || diff != "" {
+			f.Fatalf("batch %d: %v: -want, +got:\n%.500s", batch, err, diff)
+		}
+	}
+	_, err := chroma.Query(f.Context(), f.collection, client.Query{Embeddings: wide(0).Embeddings[:1], Results: 1})
+	must(f, err)
+}
+
+func (f *filling) restart() {
+	f.stop()
+	f.fixture = f.serve()
+}
+
+func (f *filling) awaitWrites() {
+	f.Helper()
+	f.await("a write that succeeds", func() bool { return f.addBatch() == nil && !f.needs().Full })
+}
+
+func TestFullVolumeKeepsItsProtection(t *testing.T) {
+	t.Parallel()
+	skip.Below(t, level.Merge)
+	withEachProduct(t, level.All, func(t *testing.T, version string) {
+		t.Helper()
+		f := startFilling(t, version)
+		f.fill()
+		f.wantKept(f.chroma)
+		f.awaitSaved()
+		f.wantBackups("FS") // The brake comes and goes without a new full backup.
+		f.restart()
+		if found := describe(t, f.agent); !report.Protected(found.Prepared.State) || !found.LogKept || f.addBatch() == nil {
+			t.Fatalf("after a restart: want the log, and no addition, got %+v", found)
+		}
+		f.wantKept(f.chroma)
+		f.mustSave(t, f.secret)
+		restored := t.TempDir()
+		if message, succeeded := run(t, f.secret, "restore", "--folder="+restored, "--of=demo"); !succeeded {
+			t.Fatal(message)
+		}
+		if parts := f.number(restored, `SELECT count(*) FROM sqlite_schema WHERE name GLOB ?`, brake.Names); parts != 0 {
+			t.Errorf("the backup has %d parts of the brake", parts)
+		}
+		prepare(t, restored, version)
+		running := server.Start(t, server.Require(t, version), server.Options{Volume: restored})
+		f.wantKept(client.New(running.URL))
+		server.StopClean(t, running)
+
+		mountSmall(t, f.folder, 160, unix.MS_REMOUNT)
+		f.awaitWrites()
+		f.wantKept(f.chroma)
+	})
+}
+
+// The index keeps the space of deleted vectors, so the agent asks for a restart if the log alone does not make room.
+func TestDeletionEndsFullVolume(t *testing.T) {
+	t.Parallel()
+	skip.Below(t, level.All)
+	f := startFilling(t, version)
+	for range 3 {
+		f.fill()
+		for len(f.kept) > 10 {
+			must(t, f.chroma.Delete(t.Context(), f.collection, client.Selection{IDs: wide(f.kept[0]).IDs}))
+			f.kept = f.kept[1:]
+		}
+		f.await("room, or a request to restart", func() bool { return !f.needs().Full || f.needs().RestartFreesSpace })
+		t.Logf("after the deletion: %+v, %d bytes of room", f.needs(), *describe(t, f.agent).Room)
+		if f.needs().RestartFreesSpace {
+			f.restart()
+		}
+		for range 10 {
+			f.awaitWrites()
+		}
+		f.wantKept(f.chroma)
+	}
+}
+
+func TestBrakeDoesNotStopPlainChroma(t *testing.T) {
+	t.Parallel()
+	skip.Below(t, level.All)
+	f := startFilling(t, version)
+	f.fill()
+	f.stop()
+	copied := t.TempDir()
+	must(t, os.CopyFS(copied, os.DirFS(f.folder)))
+	running := server.Start(t, server.Require(t, version), server.Options{Volume: copied})
+	f.chroma = client.New(running.URL)
+	must(t, f.addBatch())
+	f.wantKept(f.chroma)
+	server.StopClean(t, running)
+}
+
+func TestRepairOnFullVolume(t *testing.T) {
+	t.Parallel()
+	skip.Below(t, level.All)
+	f := startFilling(t, version)
+	f.fill()
+	f.stop()
+	indexes, err := filepath.Glob(filepath.Join(f.folder, "*", "data_level0.bin"))
+	must(t, err)
+
+	// The damaged index makes room for the new one.
+	must(t, os.Truncate(filepath.Join(filepath.Dir(indexes[0]), "link_lists.bin"), 1))
+	if status, _ := prepare(t, f.folder, version); status.State != v1alpha1.VolumeIndexRebuilt {
+		t.Fatalf("want a new index, got %+v", status)
+	}
+
+	must(t, os.RemoveAll(filepath.Dir(indexes[0])))
+	space := unix.Statfs_t{}
+	must(t, unix.Statfs(f.folder, &space), os.WriteFile(filepath.Join(f.folder, "other"), make([]byte, int64(space.Bavail)*space.Bsize-8<<20), 0o600)) //nolint:gosec // It is small.
+	entries := func() int64 { return f.number(f.folder, `SELECT count(*) FROM embeddings_queue`) }
+	before := entries()
+	status, _ := prepare(t, f.folder, version)
+	if status.Needs == nil || !status.Needs.IndexLacksRoom || !strings.Contains(status.Message, "of free space") || entries() != before {
+		t.Fatalf("want the size of the index, and an unchanged log, got %+v", status)
+	}
+	mountSmall(t, f.folder, int(status.Needs.Size>>20), unix.MS_REMOUNT)
+	f.fixture = f.serve()
+	f.wantKept(f.chroma)
+	f.awaitWrites()
+}
+
+// number that a query returns while no server runs.
+func (f *filling) number(folder, query string, arguments ...any) int64 {
+	db, err := chromadb.Open(f.Context(), folder, sqlite.OpenStopped)
+	must(f, err)
+	found, err := db.Number(f.Context(), query, arguments...)
+	must(f, errors.Join(err, db.Close()))
+	return found
+}
+
+// Without the log, a volume holds more records. Its last tenth is still kept for Chroma's saves.
+func TestVolumeWithoutLogFillsLater(t *testing.T) {
+	t.Parallel()
+	skip.Below(t, level.All)
+	f := startFilling(t, version)
+	f.fill()
+	f.kill()
+	f.stop()
+	withLog := len(f.kept)
+	f.continuous = false
+	f.fixture = f.serve("--keep-log=false")
+	f.awaitWrites()
+	f.fill()
+	if len(f.kept) < withLog*5/4 {
+		t.Errorf("want many more than the %d batches that fit with the log, got %d", withLog, len(f.kept))
+	}
+	f.wantKept(f.chroma)
+}
+
+func TestRestoreNamesSizeOfVolume(t *testing.T) {
+	t.Parallel()
+	skip.Below(t, level.All)
+	f := startFilling(t, version)
+	f.fill()
+	f.mustSave(t, f.secret)
+	small := t.TempDir()
+	mountSmall(t, small, 16, 0)
+	f.secret = append(f.secret, arguments.VariableRestoreID+"=of-this-pod")
+	message, succeeded := run(t, f.secret, "restore", "--folder="+small, "--of=demo")
+	result := report.ReadRestore(message)
+	if succeeded || result.Found != report.FoundSmallVolume {
+		t.Fatalf("want a size, got %s", message)
+	}
+	mountSmall(t, small, int(result.Needs.Size>>20), unix.MS_REMOUNT)
+	if message, succeeded := run(t, f.secret, "restore", "--folder="+small, "--of=demo"); !succeeded {
+		t.Fatal(message)
+	}
+	if status, _ := prepare(t, small, version); status.State != v1alpha1.VolumeIndexRebuilt || status.Needs != nil && status.Needs.Full {
+		t.Errorf("want room for the indexes and for writes, got %+v", status)
+	}
+}

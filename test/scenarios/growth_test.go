@@ -1,0 +1,223 @@
+package scenarios
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/plugin/simulator"
+	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/faults"
+	"github.com/function-chroma/function-chroma/test/support/level"
+	"github.com/function-chroma/function-chroma/test/support/skip"
+)
+
+// withCeilings creates a Chroma with 10Gi of disk and 1Gi of memory.
+func withCeilings(disk, memory string) func(*run) {
+	return func(r *run) {
+		r.spec.Spec.Resources = memoryOf("1Gi")
+		r.spec.Spec.Storage.MaxSize, r.spec.Spec.MaxMemory = quantityOf(disk), quantityOf(memory)
+		r.create(image159)
+	}
+}
+
+// hasDoubled says whether a server with twice the sizes is ready.
+func (r *run) hasDoubled() bool {
+	disk, memory := r.sizes()
+	return disk == 20*gibibyte && memory == 2*gibibyte && r.serves(image159)
+}
+
+func (r *run) forbidExpansion() {
+	class := *r.pvc("demo").Spec.StorageClassName
+	r.must(r.Edit(kindNamed("StorageClass"), "", class, simulator.ManagerEdit, func(class *unstructured.Unstructured) {
+		class.Object["allowVolumeExpansion"] = false
+	}))
+}
+
+func TestSizesFollowData(t *testing.T) {
+	t.Parallel()
+	skip.Below(t, level.Merge)
+	type result struct {
+		Disk, Memory int64
+		// Servers that have opened the volume.
+		Servers int
+		Reason  finding.Reason
+	}
+	need := func(needs chroma.Needs) func(*run) { return func(r *run) { r.did(r.need(needs)) } }
+	short := need(chroma.Needs{Size: 20 * gibibyte, FileSystem: 10 * gibibyte})
+	full := need(chroma.Needs{Size: 20 * gibibyte, FileSystem: 10 * gibibyte, Full: true})
+	near, deleted := need(chroma.Needs{Memory: 900 << 20}), need(chroma.Needs{Memory: 900 << 20, RestartFreesMemory: true})
+	kill := func(r *run) { r.did(r.CrashPod(namespace, "demo-1", 137, true)) }
+	wait := func(d time.Duration) func(*run) { return func(r *run) { r.Advance(d) } }
+	noNode := func(r *run) {
+		r.SetUnschedulable(true)
+		near(r)
+		r.reach(func() bool { return r.because(finding.CapacityAvailable) == finding.MemoryCannotGrow })
+		r.SetUnschedulable(false)
+	}
+	cases := map[string]struct {
+		maxSize, maxMemory string
+		steps              []func(*run)
+		want               result
+		message            string
+	}{
+		"NoCeilings":      {steps: []func(*run){short, near}, want: result{10, 1, 1, ""}},
+		"Full":            {steps: []func(*run){full}, want: result{10, 1, 1, finding.VolumeFull}, message: `{"storage":{"size":"20Gi"}}`},
+		"FullEnds":        {steps: []func(*run){full, need(chroma.Needs{})}, want: result{10, 1, 1, finding.EnoughCapacity}},
+		"Killed":          {steps: []func(*run){kill}, want: result{10, 1, 2, finding.RecentlyKilled}, message: `"memory":"2Gi"`},
+		"KilledLongAgo":   {steps: []func(*run){kill, wait(time.Hour)}, want: result{10, 1, 2, finding.EnoughCapacity}},
+		"VolumeGrows":     {maxSize: "80Gi", steps: []func(*run){short}, want: result{20, 1, 1, finding.EnoughCapacity}},
+		"LastStepIsShort": {maxSize: "15Gi", steps: []func(*run){short}, want: result{15, 1, 1, finding.EnoughCapacity}},
+		"VolumeAtCeiling": {maxSize: "10Gi", steps: []func(*run){short}, want: result{10, 1, 1, finding.VolumeAtCeiling}, message: `"maxSize":"20Gi"`},
+		"SharedDisk": {
+			maxSize: "80Gi", steps: []func(*run){need(chroma.Needs{Size: 1000 * gibibyte, FileSystem: 500 * gibibyte})}, want: result{10, 1, 1, ""},
+		},
+		"ClassCannotExpand": {
+			maxSize: "80Gi", steps: []func(*run){(*run).forbidExpansion, short}, want: result{10, 1, 1, finding.VolumeCannotGrow}, message: "StorageClass",
+		},
+		"QuotaRefusesVolume": {
+			maxSize: "80Gi", want: result{10, 1, 1, finding.VolumeCannotGrow}, message: "exceeded quota",
+			steps: []func(*run){func(r *run) {
+				r.Refuse(&faults.Refusal{Actor: "provider-kubernetes", Kind: kindPVC.Kind, Code: 403, Message: "exceeded quota: disk"})
+			}, short},
+		},
+		"MemoryGrows":     {maxMemory: "8Gi", steps: []func(*run){near}, want: result{10, 2, 2, finding.EnoughCapacity}},
+		"GrowsAfterKill":  {maxMemory: "8Gi", steps: []func(*run){kill}, want: result{10, 2, 2, finding.EnoughCapacity}},
+		"MemoryAtCeiling": {maxMemory: "1Gi", steps: []func(*run){near}, want: result{10, 1, 1, finding.MemoryAtCeiling}, message: `"maxMemory":"2Gi"`},
+		"QuotaRefusesMemory": {
+			maxMemory: "8Gi", want: result{10, 1, 1, finding.MemoryCannotGrow}, message: "ResourceQuota memory",
+			steps: []func(*run){func(r *run) { r.apply(memoryQuota("1500Mi")) }, near},
+		},
+		"PolicyRefusesMemory": {
+			maxMemory: "8Gi", want: result{10, 1, 2, finding.MemoryCannotGrow},
+			steps: []func(*run){func(r *run) { r.policy = *quantityOf("1Gi") }, near},
+		},
+		"NoNode":             {maxMemory: "8Gi", steps: []func(*run){noNode, near}, want: result{10, 1, 2, finding.MemoryCannotGrow}, message: "No Node had room"},
+		"NodeLater":          {maxMemory: "8Gi", steps: []func(*run){noNode, near, wait(6 * time.Hour)}, want: result{10, 2, 3, finding.EnoughCapacity}},
+		"RestartComesFirst":  {maxMemory: "8Gi", steps: []func(*run){deleted}, want: result{10, 1, 2, finding.EnoughCapacity}},
+		"RestartNeedsNoSize": {steps: []func(*run){deleted, wait(10 * time.Minute), deleted}, want: result{10, 1, 3, finding.EnoughCapacity}},
+		"RestartIsTooSoon":   {maxMemory: "8Gi", steps: []func(*run){deleted, deleted}, want: result{10, 2, 3, finding.EnoughCapacity}},
+		"RestartWaits":       {steps: []func(*run){deleted, deleted}, want: result{10, 1, 2, finding.EnoughCapacity}},
+		"CeilingsRemoved": {
+			maxSize: "80Gi", maxMemory: "8Gi", want: result{20, 2, 2, finding.EnoughCapacity},
+			steps: []func(*run){short, near, func(r *run) {
+				r.spec.Spec.Storage.MaxSize, r.spec.Spec.MaxMemory = nil, nil
+				r.did(r.applySpec())
+			}},
+		},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := newRun(t, 7, realFunction)
+			withCeilings(tc.maxSize, tc.maxMemory)(r)
+			for _, step := range tc.steps {
+				step(r)
+				r.Advance(3 * time.Minute)
+			}
+			r.check(t)
+			disk, memory := r.sizes()
+			got := result{disk / gibibyte, memory / gibibyte, len(r.demoVolume().Openings), r.because(finding.CapacityAvailable)}
+			if diff := cmp.Diff(tc.want, got); diff != "" {
+				t.Errorf("%s: -want, +got:\n%s", r.message(finding.CapacityAvailable), diff)
+			}
+			r.wantMessage(finding.CapacityAvailable, tc.message)
+			r.want("demo", finding.ServerReady, metav1.ConditionTrue, finding.PodReady)
+			r.want("demo", finding.UpgradeBlocked, metav1.ConditionFalse, finding.NotBlocked)
+			if diff := cmp.Diff(r.spec.Spec.Resources, r.chroma("demo").Spec.Resources); diff != "" {
+				t.Errorf("the spec has changed: -want, +got:\n%s", diff)
+			}
+		})
+	}
+}
+
+// TestCrashAfterEachWrite kills Crossplane in the same story. The next agent has the same needs as the killed one.
+func TestPodKilledAtEachStepOfGrowth(t *testing.T) {
+	t.Parallel()
+	skip.Below(t, level.All)
+	d := deeds()["Growth"]
+	for steps, isOver := 0, false; !isOver; steps++ {
+		r := newRun(t, 7, realFunction)
+		d.prepare(r)
+		needs := r.shortage()
+		d.do(r)
+		isOver = r.within(steps, r.hasDoubled)
+		r.deletePod(nil)
+		r.Advance(time.Minute)
+		if _, memory := r.sizes(); memory > gibibyte {
+			needs.Memory = 0
+		}
+		r.did(r.need(needs))
+		r.await(fmt.Sprint("the sizes have doubled after a kill at step ", steps), 1000, r.hasDoubled)
+		r.Advance(3 * time.Minute)
+		if r.check(t); !r.hasDoubled() {
+			t.Errorf("after a kill at step %d, the sizes have grown again: %+v", steps, r.chroma("demo").Status.Sizes)
+		}
+	}
+}
+
+// Without its status, a Chroma learns the sizes from its backup and from the agent's estimate.
+func TestRestoreGrowsSmallVolume(t *testing.T) {
+	t.Parallel()
+	skip.Below(t, level.Merge)
+	for ceiling, want := range map[string]finding.Reason{"80Gi": finding.PodReady, "20Gi": finding.RestoreFailed, "": finding.RestoreFailed} {
+		t.Run(ceiling, func(t *testing.T) {
+			r := newRun(t, 7, realFunction)
+			r.switchBackup(nil)
+			r.spec.Spec.Backup.RestoreOnCreate = true
+			r.Repository = func([]string) (int32, string) {
+				disk, _ := r.sizes()
+				if disk >= 30*gibibyte {
+					return 0, "Restored a backup."
+				}
+				text, _ := json.Marshal(report.Restore{
+					Found: report.FoundSmallVolume, Message: "It does not fit.", Needs: &chroma.Needs{Size: 30 * gibibyte, FileSystem: disk},
+				})
+				return 1, string(text)
+			}
+			var reasons []finding.Reason
+			r.Watch(func(store.Change) { reasons = append(reasons, r.because(finding.ServerReady)) })
+			withCeilings(ceiling, "")(r)
+			r.Advance(10 * time.Minute)
+			if got := r.because(finding.ServerReady); got != want || want == finding.PodReady && slices.Contains(reasons, finding.RestoreFailed) {
+				t.Errorf("want %s, got %s after %v", want, r.message(finding.ServerReady), slices.Compact(reasons))
+			}
+			if want == finding.RestoreFailed {
+				r.wantMessage(finding.ServerReady, "It does not fit.")
+			}
+		})
+	}
+}
+
+func TestReplacementHasGrownSizes(t *testing.T) {
+	t.Parallel()
+	skip.Below(t, level.Merge)
+	r := newRun(t, 7, realFunction)
+	r.switchBackup(nil)
+	withCeilings("80Gi", "8Gi")(r)
+	r.did(r.need(r.shortage()))
+	r.reach(r.hasDoubled)
+	r.Advance(time.Minute)
+	r.saveData()
+	sizes := map[types.UID]string{}
+	r.Watch(func(c store.Change) {
+		if c.Key.GVK == kindPVC && c.Outcome == store.OutcomeCreated {
+			sizes[c.After.GetUID()] = store.Text(c.After, "spec", "resources", "requests", "storage")
+		}
+	})
+	r.did(r.giveUpVolume())
+	r.reach(r.isRestored)
+	if r.check(t); !r.hasDoubled() || sizes[r.pvc("demo").GetUID()] != "20Gi" {
+		t.Errorf("want a new PVC and a Pod with the grown sizes, got %v, %+v", sizes, r.chroma("demo").Status.Sizes)
+	}
+}
