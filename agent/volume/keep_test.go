@@ -1,8 +1,11 @@
 package volume_test
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
+	"strings"
+	"sync"
 	"testing"
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
@@ -99,6 +102,31 @@ func TestKeep(t *testing.T) {
 		}
 	}
 	server.StopClean(t, running)
+}
+
+// test/agent fills a volume with a fast import.
+func TestFullVolumeRefusesOnlyAdditions(t *testing.T) {
+	t.Parallel()
+	folder, _ := smallVolume(t)
+	n := startNightly(t, folder, 2)
+	n.write(1)
+	disk, err := filesystem.Read(folder)
+	must(t, err)
+	must(t, os.WriteFile(filepath.Join(folder, filler), make([]byte, int(disk.Free-disk.Size/12)), 0o600))
+	add := func() error {
+		gauge := keeper.Gauge{Folder: folder, Name: "apps/demo-1", State: &sync.Mutex{}, Memory: func() (_, _ int64) { return 0, 0 }}
+		must(t, errors.Join(keeper.Keep(t.Context(), folder), gauge.Look(t.Context())))
+		return n.chroma.Add(t.Context(), n.collection, client.Records{IDs: []string{"new"}, Embeddings: [][]float32{{1, 2}}})
+	}
+	if err := add(); err == nil || !strings.Contains(err.Error(), "The volume apps/demo-1 has no room") {
+		t.Errorf("want a refusal that names the volume, got %v", err)
+	}
+	must(t, n.chroma.Delete(t.Context(), n.collection, client.Selection{IDs: []string{"0"}}))
+	if found, err := keeper.Describe(t.Context(), folder); err != nil || !found.LogKept || found.Records != nightlyRecords-1 {
+		t.Errorf("want the log, and only the deletion, got %+v: %v", found, err)
+	}
+	must(t, os.Remove(filepath.Join(folder, filler)))
+	must(t, add())
 }
 
 func TestFullVolumeGetsNoLog(t *testing.T) {

@@ -111,6 +111,20 @@ var adviceTable = []struct {
 	{"Memory", singlePatient, []advice{
 		{reasons: reasons{finding.IndexNotBuilt}, provoke: inTurn(loseLargeIndex, serverRuns)},
 	}},
+	{"FullDisk", smallPatient, []advice{
+		{reasons: reasons{finding.VolumeFull}, provoke: fillDisk(5)},
+		{reasons: reasons{finding.IndexLacksRoom}, provoke: inTurn(loseIndexOnFullDisk, serverRuns)},
+		{reasons: reasons{finding.VolumeAtCeiling}, provoke: inTurn(setCeilingToSize, fillDisk(25))},
+		{reasons: reasons{finding.VolumeCannotGrow}, provoke: inTurn(forbidExpansion, setSpec(`storage: {maxSize: 20Gi}`), fillDisk(25))},
+	}},
+	{"Growth", smallPatient, []advice{
+		{reasons: reasons{finding.RecentlyKilled}, provoke: inTurn(addCustomers, setSpec(`resources: {limits: {memory: 150Mi}}`), readUntilKilled)},
+		{
+			reasons: reasons{finding.MemoryCannotGrow}, correct: runKubectl("delete quota memory"),
+			provoke: inTurn(runKubectl("create quota memory --hard=limits.memory=800Mi"), setSpec(`maxMemory: 1Gi, resources: {limits: {memory: 350Mi}}`)),
+		},
+		{reasons: reasons{finding.MemoryAtCeiling}, provoke: setSpec(`maxMemory: 350Mi, resources: {limits: {memory: 350Mi}}`)},
+	}},
 	{"Backup", singlePatient, []advice{
 		{reasons: reasons{finding.BackupShrank}, provoke: inTurn(saveAll, loseMostRecords), afterwards: deleteCopy},
 		{reasons: reasons{finding.BackupSuspended}, provoke: runKubectl(`patch cronjob demo-backup -p {"spec":{"suspend":true}}`)},

@@ -69,6 +69,7 @@ func newGrower(t *testing.T, port string, plan importPlan, ceilings bool) *growe
 	t.Helper()
 	g := &grower{importPlan: plan, chromaVictim: newSingleNodeVictim(t, port, 0, map[string]any{"gateway": map[string]any{"replicas": 1}})}
 	g.provideDisks()
+	g.setInFile("spec.backup.schedule", dailyLater)
 	g.setInFile("spec.storage.size", "200Mi")
 	g.setInFile("spec.resources.limits.memory", "300Mi")
 	if ceilings {
