@@ -15,6 +15,8 @@ import (
 type Request struct {
 	// Client is the key of its token in the Secret. Empty: the request had no valid token.
 	Client string
+	// Limited says that its token opens only a tenant or a database.
+	Limited bool
 	// Collection is the ID or name in the path. Empty: the operation concerns no collection, or the request had no valid token.
 	Collection string
 	// Operation has the name in Chroma's OpenAPI document, like collection_query. It is "unknown" for other requests.
@@ -103,7 +105,7 @@ func (g gate) serve(response http.ResponseWriter, request *http.Request, isProbe
 		}
 		client, found = g.tokens.current().client(request.Header)
 	}
-	seen.Client, seen.Operation = client.Name, called.name
+	seen.Client, seen.Limited, seen.Operation = client.Name, client.Limited(), called.name
 	if found { // Otherwise, everybody could fill the log with long names.
 		seen.Collection = called.collection
 	}

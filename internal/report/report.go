@@ -62,6 +62,10 @@ type Volume struct {
 	// IndexMemory is an estimate of the memory that the server needs for all indexes, deleted vectors included. The server also needs
 	// memory for itself.
 	IndexMemory int64 `json:"indexMemory,omitempty"`
+	// DeletedIndexMemory is the part of IndexMemory for deleted collections. A new Pod frees it.
+	DeletedIndexMemory int64 `json:"deletedIndexMemory,omitempty"`
+	// Largest collections by their memory, at most MostCollections. Nil: there are none, or the agent is older than this field.
+	Largest []Collection `json:"largest,omitempty"`
 	// OpenFilesLimit is how many files the server may open. 0: the agent has not seen its process, or is too old.
 	OpenFilesLimit int64 `json:"openFilesLimit,omitempty"`
 	// HistorySince is the first second that a backup could restore now. Zero: the log has no history.
@@ -89,6 +93,19 @@ type Volume struct {
 	Settings *Settings `json:"settings,omitempty"`
 }
 
+// MostCollections in Volume.Largest.
+const MostCollections = 10
+
+// A Collection with its size.
+type Collection struct {
+	Tenant   string `json:"tenant"`
+	Database string `json:"database"`
+	Name     string `json:"name"`
+	Records  int64  `json:"records"`
+	// Memory is an estimate of the bytes that its index needs.
+	Memory int64 `json:"memory"`
+}
+
 // Settings of the collections of a volume.
 type Settings struct {
 	// Outside the limits of some data format. A long list is cut.
@@ -97,7 +114,7 @@ type Settings struct {
 
 // Totals of a volume are its numbers and states, without the names of collections, and without messages, which can have them.
 func (v Volume) Totals() Volume {
-	v.OnlyTotals = true
+	v.OnlyTotals, v.Largest = true, nil
 	if v.NotCompacted != "" {
 		v.NotCompacted = "A token for the whole server shows why the agent does not compact the log."
 	}

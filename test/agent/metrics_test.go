@@ -45,7 +45,10 @@ func TestMetricsNeedNoToken(t *testing.T) {
 	if _, err := client.New("http://" + proxy).Collections(t.Context()); err == nil {
 		t.Error("want the proxy to refuse a request without a token")
 	}
-	want := `# HELP chroma_collections Number of collections.
+	want := `# HELP chroma_client_requests_total Number of requests, by the name of the token and by read or write.
+# TYPE chroma_client_requests_total counter
+chroma_client_requests_total{client="(none)",kind="read"} 1
+# HELP chroma_collections Number of collections.
 # TYPE chroma_collections gauge
 chroma_collections 1
 # HELP chroma_compact_reclaimable_bytes Estimate of the space that kubectl chroma compact would free.
@@ -57,6 +60,9 @@ chroma_compact_required_bytes N
 # HELP chroma_database_free_bytes Free pages of the database. The log can use them, the indexes cannot.
 # TYPE chroma_database_free_bytes gauge
 chroma_database_free_bytes N
+# HELP chroma_deleted_index_memory_bytes Estimate of the memory that deleted collections still hold.
+# TYPE chroma_deleted_index_memory_bytes gauge
+chroma_deleted_index_memory_bytes 0
 # HELP chroma_history_shortened Whether the agent has shortened the history for lack of space.
 # TYPE chroma_history_shortened gauge
 chroma_history_shortened 0

@@ -12,9 +12,6 @@ import (
 	"net/url"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/promhttp"
-
 	"github.com/function-chroma/function-chroma/agent/access"
 	"github.com/function-chroma/function-chroma/agent/adminport"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -44,15 +41,14 @@ func (p Proxy) Run(ctx context.Context, out io.Writer) error {
 		return fmt.Errorf("cannot serve clients: %w", err)
 	}
 	log := func(err error) { fmt.Fprintln(out, err) }
-	requests, registry, routes := access.NewRequestMetrics(), prometheus.NewRegistry(), http.NewServeMux()
-	registry.MustRegister(requests)
-	routes.Handle("GET "+report.PathMetrics, promhttp.HandlerFor(registry, promhttp.HandlerOpts{DisableCompression: true}))
+	tokens := access.NewTokens(p.Tokens, p.LimitedTokens, log)
+	requests, routes := access.NewRequestMetrics(), http.NewServeMux()
+	routes.Handle("GET "+report.PathMetrics, requests.Handler(tokens))
 	routes.Handle("GET "+v1alpha1.GatewayReadyPath, healthOf(frontend))
 	running, stop := context.WithCancel(context.WithoutCancel(ctx))
 	defer stop()
 	go adminport.Serve(running, log, p.Address, routes, nil)
 
-	tokens := access.NewTokens(p.Tokens, p.LimitedTokens, log)
 	logRequest := access.Log(slog.New(slog.NewJSONHandler(out, nil)))
 	proxy := access.NewForFrontend(frontend, tokens, logRequest, requests.Observe)
 	return access.Server{Certificate: p.Certificate, Drain: proxyDrainTime}.Serve(ctx, listener, proxy)

@@ -5,7 +5,6 @@ import (
 	"net/http"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/report"
@@ -34,7 +33,9 @@ func gauges(found report.Volume) []gauge {
 			gauge{"chroma_database_free_bytes", "Free pages of the database. The log can use them, the indexes cannot.",
 				float64(found.FreePages)},
 			gauge{"chroma_index_memory_bytes", "Estimate of the memory that the server needs for all indexes.",
-				float64(found.IndexMemory)})
+				float64(found.IndexMemory)},
+			gauge{"chroma_deleted_index_memory_bytes", "Estimate of the memory that deleted collections still hold.",
+				float64(found.DeletedIndexMemory)})
 	}
 	if !found.HistorySince.IsZero() {
 		all = append(all, gauge{"chroma_history_start_timestamp_seconds",
@@ -88,10 +89,9 @@ func (m volumeMetrics) Collect(out chan<- prometheus.Metric) {
 // metrics need no token: like the answers to the plugin, they contain no data of users. They share the port of the
 // agent, which all existing Pods have.
 func (s *sidecar) metrics() http.Handler {
-	registry := prometheus.NewRegistry()
-	registry.MustRegister(volumeMetrics{s.volume}, s.requests)
+	collectors := []prometheus.Collector{volumeMetrics{s.volume}}
 	if s.steps != nil {
-		registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		collectors = append(collectors, prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Name: "chroma_continuous_backup_delay_seconds", Help: "Age of the oldest write that a lost volume could lose.",
 		}, func() float64 { return s.steps.progress().DelaySeconds }), prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Name: "chroma_continuous_backup_interval_seconds", Help: "Time between two steps of the continuous backup.",
@@ -99,6 +99,5 @@ func (s *sidecar) metrics() http.Handler {
 			return cmp.Or(s.steps.progress().IntervalSeconds, v1alpha1.DefaultContinuousInterval.Seconds())
 		}))
 	}
-	return promhttp.HandlerFor(registry,
-		promhttp.HandlerOpts{ErrorHandling: promhttp.ContinueOnError, DisableCompression: true})
+	return s.requests.Handler(s.tokens, collectors...)
 }

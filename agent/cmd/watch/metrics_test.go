@@ -18,13 +18,14 @@ func TestGaugesOfVolume(t *testing.T) {
 	}{
 		"shortened history": {
 			found: report.Volume{
-				Collections: 2, Records: 3, Size: 1000, Free: 150, FreePages: 50, LogSize: 400, IndexMemory: 70,
+				Collections: 2, Records: 3, Size: 1000, Free: 150, FreePages: 50, LogSize: 400, IndexMemory: 70, DeletedIndexMemory: 30,
 				HistorySince: time.Unix(1_800_000_003, 0), Checked: time.Unix(1_800_000_001, 0), BackedUp: time.Unix(1_800_000_002, 0),
 				Compact: &report.CompactEstimate{Frees: 300, Needs: 120, Database: 100}, Prepared: &v1alpha1.VolumeStatus{HistoryShortened: true},
 			},
 			want: map[string]float64{
 				"chroma_collections": 2, "chroma_records": 3, "chroma_volume_size_bytes": 1000, "chroma_volume_free_bytes": 150,
 				"chroma_database_free_bytes": 50, "chroma_log_size_bytes": 400, "chroma_index_memory_bytes": 70, "chroma_log_compaction_enabled": 1,
+				"chroma_deleted_index_memory_bytes":      30,
 				"chroma_history_start_timestamp_seconds": 1_800_000_003, "chroma_history_shortened": 1,
 				"chroma_last_check_timestamp_seconds": 1_800_000_001, "chroma_last_backup_timestamp_seconds": 1_800_000_002,
 				"chroma_compact_reclaimable_bytes": 300, "chroma_compact_required_bytes": 120,
@@ -35,6 +36,7 @@ func TestGaugesOfVolume(t *testing.T) {
 			want: map[string]float64{
 				"chroma_collections": 0, "chroma_records": 0, "chroma_volume_size_bytes": 1000, "chroma_volume_free_bytes": 900,
 				"chroma_database_free_bytes": 0, "chroma_log_size_bytes": 0, "chroma_index_memory_bytes": 0, "chroma_log_compaction_enabled": 0,
+				"chroma_deleted_index_memory_bytes": 0,
 			},
 		},
 	} {

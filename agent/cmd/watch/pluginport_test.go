@@ -24,6 +24,7 @@ func TestNamesOfCollectionsNeedAToken(t *testing.T) {
 	mounted.Secret(t, limited, map[string]string{"shop": "{token: limited, tenant: acme}"})
 	found := report.Volume{
 		Records: 7, NotCompacted: "NAME", Compact: &report.CompactEstimate{Frees: 1, Folders: []string{"NAME"}},
+		Largest:  []report.Collection{{Tenant: "NAME", Database: "NAME", Name: "NAME"}},
 		Prepared: &v1alpha1.VolumeStatus{State: v1alpha1.VolumeIndexRebuilt, Collections: []string{"NAME"}, Message: "NAME", Compact: &v1alpha1.CompactResult{Message: "NAME"}},
 	}
 	for _, failure := range []error{nil, errors.New("NAME")} {
@@ -31,7 +32,7 @@ func TestNamesOfCollectionsNeedAToken(t *testing.T) {
 		for _, test := range []struct {
 			path, token string
 			names       int
-		}{{report.PathVolume, "", 0}, {report.PathVolume, "limited", 0}, {report.PathMetrics, "", 0}, {report.PathVolume, history.Token(token), 5}} {
+		}{{report.PathVolume, "", 0}, {report.PathVolume, "limited", 0}, {report.PathMetrics, "", 0}, {report.PathVolume, history.Token(token), 8}} {
 			request, response := httptest.NewRequestWithContext(t.Context(), http.MethodGet, test.path, nil), httptest.NewRecorder()
 			request.Header.Set(v1alpha1.TokenHeader, test.token)
 			w.forPlugin().ServeHTTP(response, request)

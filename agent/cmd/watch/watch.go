@@ -47,7 +47,7 @@ type sidecar struct {
 
 	// state is locked while its file changes.
 	state    *sync.Mutex
-	requests access.RequestMetrics
+	requests *access.RequestMetrics
 	volume   *described
 	// tokens is nil without the proxy.
 	tokens *access.Tokens

@@ -1,9 +1,11 @@
 package erase
 
 import (
+	"cmp"
 	"context"
 	"io/fs"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
@@ -22,8 +24,10 @@ type Usage struct {
 	Log, presentLog int64
 	// indexes is the size of their files, and presentIndexes their size without deleted vectors. largestIndex is one of those.
 	indexes, presentIndexes, largestIndex int64
-	// Memory that the server needs for all indexes.
+	// Memory that the server needs for the indexes of all existing collections. Package leftover has the deleted ones.
 	Memory int64
+	// Largest collections by their memory.
+	Largest []report.Collection
 }
 
 // ReadUsage from counts and from samples of the log, which can have gigabytes.
@@ -67,7 +71,12 @@ func (u *Usage) addIndex(c *chromadb.Collection, records, file int64) {
 	u.largestIndex = max(u.largestIndex, present)
 	loaded := max(stored, records)
 	// Links beyond the default count as a part of the vector.
-	u.Memory += sizing.IndexMemory(1, loaded, loaded*(element-sizing.LinkMemory))
+	memory := sizing.IndexMemory(1, loaded, loaded*(element-sizing.LinkMemory))
+	u.Memory += memory
+	u.Largest = append(u.Largest,
+		report.Collection{Tenant: c.Tenant, Database: c.Database, Name: c.Name, Records: records, Memory: memory})
+	slices.SortStableFunc(u.Largest, func(a, b report.Collection) int { return cmp.Compare(b.Memory, a.Memory) })
+	u.Largest = u.Largest[:min(len(u.Largest), report.MostCollections)]
 }
 
 // Erasure estimates what a request to compact does.

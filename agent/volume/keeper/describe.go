@@ -13,6 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/erase"
 	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
+	"github.com/function-chroma/function-chroma/agent/volume/leftover"
 	"github.com/function-chroma/function-chroma/agent/volume/log"
 	"github.com/function-chroma/function-chroma/agent/volume/repair"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
@@ -70,8 +71,13 @@ func Describe(ctx context.Context, folder string) (found report.Volume, err erro
 	if err != nil {
 		return found, err
 	}
+	left, err := leftover.Read(ctx, v)
+	if err != nil {
+		return found, err
+	}
 	found.Collections, found.Records, found.VectorSize = u.Collections, u.Records, u.Vectors
-	found.LogSize, found.FreePages, found.IndexMemory = u.Log, u.FreePages, u.Memory
+	found.LogSize, found.FreePages, found.Largest = u.Log, u.FreePages, u.Largest
+	found.IndexMemory, found.DeletedIndexMemory = u.Memory+left.Memory, left.Memory
 	found.Settings = describeSettings(ctx, v)
 	if unsaved, err := brake.Unsaved(ctx, v); err == nil && s.MayAddTables() { // Data of Chroma 0.4 has other columns.
 		disk.FreePages = float64(u.FreePages)
