@@ -23,6 +23,7 @@ func (p printer) brief(s v1.Status) {
 	lines.briefPod(s)
 	lines.briefGateway(s.Gateway)
 	lines.pvc(s.PVC)
+	lines.growth(s.Growth)
 	lines.volumeLines(s.Volume, s.PVC)
 	unready := slices.DeleteFunc(slices.Clone(s.Components), func(c v1.Component) bool { return c.Ready >= c.Wanted })
 	if len(s.Components) > 0 {
@@ -54,7 +55,7 @@ func hasWarningLines(s v1.Status) bool {
 	if last := s.Restore; last != nil && (last.ID == chroma.RestoreEmptied || last.Phase == string(chroma.RestoreCancelled)) {
 		return true
 	}
-	if v := s.Volume; v != nil && (v.SuspectVectors || v.NearMemoryLimit || v.NearOpenFilesLimit || v.HistoryShortened) {
+	if v := s.Volume; v != nil && (v.SuspectVectors || v.NearMemoryLimit && !growsMemory(s) || v.NearOpenFilesLimit || v.HistoryShortened) {
 		return true
 	}
 	return len(s.InvalidClients) > 0 || s.Vald != nil && len(s.Vald.Warnings) > 0

@@ -140,6 +140,7 @@ func chromaPart(v *live.View, out *v1.Status) {
 	}
 	out.Image = v1.Image{Wanted: cmp.Or(of.Spec.Image, of.Status.DefaultImage), LastReady: of.Status.Image, Recovery: of.Status.RecoveryImage}
 	out.Data, out.PVC, out.Volume = dataOf(of), pvcOf(v), volumeOf(v.Volume, of.Status.Volume, live.MemoryLimit(v.Pod))
+	out.Growth = growthOf(of)
 	out.Gateway, out.Notes = v.Gateway(), append(out.Notes, protectionNotes(v)...)
 	switch {
 	case v.Pod != nil:

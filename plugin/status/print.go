@@ -27,6 +27,8 @@ type printer struct {
 	detail  Detail
 	// step is the ordinary wait that replaces the headline, if any.
 	step, headline string
+	// memoryGrows: the Chroma has spec.maxMemory, so the condition CapacityAvailable says when a user has to act.
+	memoryGrows bool
 }
 
 // newPrinter for lines of a width.
@@ -45,6 +47,7 @@ func (p printer) print(m Model) string {
 	p.out, p.step = &strings.Builder{}, p.ordinaryStep(m)
 	p.headline = cmp.Or(p.step, problemFirst(m))
 	s := m.Status
+	p.memoryGrows = growsMemory(s)
 	first, others := splitSteps(s.NextSteps)
 	if p.step != "" {
 		first, others = nil, nil

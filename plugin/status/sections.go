@@ -54,6 +54,7 @@ func (p printer) version(s v1.Status) {
 	p.section("Version")
 	p.images(s)
 	p.pvc(s.PVC)
+	p.growth(s.Growth)
 }
 
 func (p printer) images(s v1.Status) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -14,6 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/words"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/live"
+	"github.com/function-chroma/function-chroma/plugin/terminal"
 )
 
 // usualOpenFiles is the soft limit that a container can have if no agent has raised it.
@@ -37,6 +39,10 @@ func volumeOf(volume *report.Volume, status *chroma.VolumeStatus, memoryLimit in
 		SuspectVectors: status != nil && report.HasSuspectVectors(*status) ||
 			volume.Prepared != nil && report.HasSuspectVectors(*volume.Prepared),
 	}
+	out.DeletedIndexMemory = volume.DeletedIndexMemory
+	for _, collection := range volume.Largest {
+		out.Largest = append(out.Largest, v1.CollectionSize(collection))
+	}
 	if estimate := volume.Compact; estimate != nil {
 		out.Compact = &v1.CompactEstimate{Frees: estimate.Frees, Needs: estimate.Needs, Folders: estimate.Folders}
 	}
@@ -56,21 +62,47 @@ func (p printer) volume(volume *v1.Volume, pvc *v1.PVC) {
 	if volume != nil {
 		p.section("Volume")
 		p.volumeLines(volume, pvc)
+		p.largest(*volume)
 	}
+}
+
+func (p printer) largest(volume v1.Volume) {
+	const title = "Largest collections"
+	if volume.OnlyTotals && volume.Collections > 0 {
+		p.section(title)
+		p.text("  ", "Their names need a token for the whole server.")
+	}
+	if len(volume.Largest) == 0 {
+		return
+	}
+	rows := [][]terminal.Cell{terminal.Plain("TENANT", "DATABASE", "COLLECTION", "RECORDS", "MEMORY")}
+	for _, c := range volume.Largest {
+		rows = append(rows, terminal.Plain(
+			printable(c.Tenant), printable(c.Database), printable(c.Name), words.Number(c.Records), words.Size(c.Memory)))
+	}
+	p.table(title, rows)
+}
+
+// printable quotes a name that a client has chosen, if it could control the terminal.
+func printable(name string) string {
+	if strings.ContainsFunc(name, func(r rune) bool { return !strconv.IsPrint(r) }) {
+		return strconv.Quote(name)
+	}
+	return name
 }
 
 func (p printer) volumeLines(volume *v1.Volume, pvc *v1.PVC) {
 	if volume == nil {
 		return
 	}
-	space := fmt.Sprintf("%s used, %s free", words.Size(volume.Size-free(*volume)), words.Size(free(*volume)))
-	if volume.FreePages > 0 && p.isVerbose() {
-		space += ", of which " + words.Size(volume.FreePages) + " inside the database"
-	}
+	space := fmt.Sprintf("%s used, %s free", words.Size(volume.Size-volume.Free), words.Size(volume.Free))
 	if sharesDisk(*volume, pvc) {
 		space += ", on a disk that the volume shares"
 	}
 	p.line("Space", space)
+	if volume.FreePages > 0 && (p.isVerbose() || volume.FreePages > volume.Free) {
+		p.line("", "The database can reuse "+words.Size(volume.FreePages)+" of the used space, but an index cannot.")
+	}
 	content := words.Count(volume.Collections, "collection") + ", " + words.Count(volume.Records, "record")
 	if volume.ContentUnknown {
 		content = p.palette.Warn("unknown: the agent cannot read this data format")
@@ -105,9 +137,6 @@ func sharesDisk(volume v1.Volume, pvc *v1.PVC) bool {
 	return err == nil && volume.Size/2 > capacity.Value()
 }
 
-// free space for new writes. They use the free pages of the database first.
-func free(volume v1.Volume) int64 { return volume.Free + volume.FreePages }
-
 // history in the log. An older agent says nothing about it.
 func (p printer) history(volume v1.Volume) {
 	switch since := volume.HistorySince; {
@@ -138,7 +167,7 @@ func (p printer) compact(volume v1.Volume) string {
 
 // memory that the server needs. Chroma loads an index only at the first query, so the present use shows no danger.
 func (p printer) memory(volume v1.Volume) {
-	if volume.IndexMemory == 0 || !volume.NearMemoryLimit && !p.isVerbose() {
+	if volume.IndexMemory == 0 || (!volume.NearMemoryLimit || p.memoryGrows) && !p.isVerbose() {
 		return
 	}
 	text := "about " + words.Size(volume.IndexMemory) + " for all indexes"
@@ -146,7 +175,10 @@ func (p printer) memory(volume v1.Volume) {
 		text += ", limit " + words.Size(volume.MemoryLimit)
 	}
 	p.line("Memory", text)
-	if volume.NearMemoryLimit {
+	if volume.DeletedIndexMemory > 0 {
+		p.line("", "Deleted collections hold "+words.Size(volume.DeletedIndexMemory)+" of it until a restart.")
+	}
+	if volume.NearMemoryLimit && !p.memoryGrows {
 		p.line("", p.palette.Warn("The server can be killed when queries load the indexes. Raise spec.resources.limits.memory."))
 	}
 }
@@ -170,7 +202,7 @@ func (p printer) indexes(volume v1.Volume) string {
 	log := "log complete, " + words.Size(volume.LogSize)
 	switch {
 	case volume.LogKept:
-	case float64(free(volume)) < report.LeastFree*float64(volume.Size):
+	case float64(volume.Free+volume.FreePages) < report.LeastFree*float64(volume.Size):
 		log = p.palette.Warn(fmt.Sprintf("log not kept: less than %.0f %% of the volume is free", 100*report.LeastFree))
 	default:
 		log = p.palette.Warn("log not kept")

@@ -56,6 +56,8 @@ type Status struct {
 	Claim *Claim `json:"claim,omitempty"`
 	// What the volume of a single-node Chroma has. Missing if the agent does not answer.
 	Volume *Volume `json:"volume,omitempty"`
+	// How far a single-node Chroma has grown. Missing without spec.storage.maxSize and spec.maxMemory.
+	Growth *Growth `json:"growth,omitempty"`
 	// The Pod of a single-node Chroma.
 	Pod *Pod `json:"pod,omitempty"`
 	// The gateway of a Chroma.
@@ -185,9 +187,9 @@ type PVC struct {
 type Volume struct {
 	// The size of the volume, in bytes.
 	Size int64 `json:"size"`
-	// The free space, in bytes.
+	// The free space of the file system, in bytes.
 	Free int64 `json:"free"`
-	// The unused space inside the database, in bytes. New writes use it first, so it counts as free space too.
+	// The unused space inside the database, in bytes. Records and the log use it first, but an index cannot use it.
 	FreePages int64 `json:"freePages,omitempty"`
 	// The number of collections.
 	Collections int64 `json:"collections"`
@@ -219,6 +221,10 @@ type Volume struct {
 	Compact *CompactEstimate `json:"compact,omitempty"`
 	// An estimate of the memory that the server needs for all indexes, in bytes. The server itself needs about 100 MB more.
 	IndexMemory int64 `json:"indexMemory,omitempty"`
+	// The part of indexMemory for deleted collections, in bytes. A restart frees it.
+	DeletedIndexMemory int64 `json:"deletedIndexMemory,omitempty"`
+	// Up to ten collections that need the most memory. Missing with onlyTotals, or if the agent is too old to tell.
+	Largest []CollectionSize `json:"largest,omitempty"`
 	// The memory limit of the server's container, in bytes. Missing if it has none.
 	MemoryLimit int64 `json:"memoryLimit,omitempty"`
 	// Whether the server with all indexes needs more than 80 % of its memory limit.
@@ -229,6 +235,32 @@ type Volume struct {
 	NearOpenFilesLimit bool `json:"nearOpenFilesLimit,omitempty"`
 	// Whether vectors can be old or torn. Before this server started, the agent found or suspected a damaged index, or a log that had lost writes.
 	SuspectVectors bool `json:"suspectVectors,omitempty"`
+}
+
+// CollectionSize says how large a collection is.
+type CollectionSize struct {
+	// The tenant of the collection.
+	Tenant string `json:"tenant"`
+	// The database of the collection.
+	Database string `json:"database"`
+	// The name of the collection.
+	Name string `json:"name"`
+	// The number of its records.
+	Records int64 `json:"records"`
+	// An estimate of the memory that its index needs, in bytes.
+	Memory int64 `json:"memory"`
+}
+
+// Growth compares the present sizes of a Chroma with their ceilings. A size without a ceiling is missing.
+type Growth struct {
+	// The size that the PVC requests, like 20Gi.
+	Size string `json:"size,omitempty"`
+	// The ceiling in spec.storage.maxSize.
+	MaxSize string `json:"maxSize,omitempty"`
+	// The memory limit of the server, like 4Gi.
+	Memory string `json:"memory,omitempty"`
+	// The ceiling in spec.maxMemory.
+	MaxMemory string `json:"maxMemory,omitempty"`
 }
 
 // CompactEstimate says what kubectl chroma compact would do.

@@ -96,7 +96,8 @@ func TestStatusShowsHistorySpaceAndMemory(t *testing.T) {
 		},
 		"FreePages": {
 			change: func(v *report.Volume) { v.Free, v.FreePages, v.LogKept = 1<<30, 5<<30, false }, json: `"free": 1073741824, "freePages": 5368709120`,
-			text: "4.0 GiB used, 6.0 GiB free, of which 5.0 GiB inside the database\n  Content      3 collections, 120,000 records\n  Indexes      intact, log not kept\n",
+			text: "9.0 GiB used, 1.0 GiB free\n               The database can reuse 5.0 GiB of the used space, but an index cannot.\n" +
+				"  Content      3 collections, 120,000 records\n  Indexes      intact, log not kept\n",
 		},
 		"EnoughFiles": {
 			change: func(v *report.Volume) { v.Collections, v.OpenFilesLimit = 270, 524288 },
@@ -113,6 +114,27 @@ func TestStatusShowsHistorySpaceAndMemory(t *testing.T) {
 		"SuspectVectors": {
 			change: func(v *report.Volume) { v.Prepared.Message = report.MessageSuspectVectors },
 			text:   "The agent took vectors from a damaged index", json: `"suspectVectors": true`,
+		},
+		"Largest": {
+			change: func(v *report.Volume) {
+				v.Largest = []report.Collection{{Tenant: "acme", Database: "shop", Name: "products", Records: 90000, Memory: 300 << 20}}
+			},
+			text: "Largest collections\n  TENANT   DATABASE   COLLECTION   RECORDS   MEMORY\n  acme     shop       products     90,000    300 MiB\n",
+			json: `"largest": [ { "tenant": "acme", "database": "shop", "name": "products", "records": 90000, "memory": 314572800 } ]`,
+		},
+		"LargestWithEscape": {
+			change: func(v *report.Volume) {
+				v.Largest = []report.Collection{{Tenant: "a\x1b[2J", Database: "b", Name: "c"}}
+			},
+			text: `  "a\x1b[2J"   b`, json: `"tenant": "a\u001b[2J"`,
+		},
+		"LargestHidden": {
+			change: func(v *report.Volume) { v.OnlyTotals = true },
+			text:   "Largest collections\n  Their names need a token for the whole server.\n", json: `"onlyTotals": true`,
+		},
+		"DeletedCollections": {
+			change: func(v *report.Volume) { v.IndexMemory, v.DeletedIndexMemory = 400<<20, 300<<20 },
+			text:   "Deleted collections hold 300 MiB of it until a restart.\n", json: `"deletedIndexMemory": 314572800`,
 		},
 		"NoLimit":    {change: func(v *report.Volume) { v.IndexMemory = 9 << 30 }, text: "  Memory       about 9.0 GiB for all indexes\n\n", json: `"indexMemory": 9663676416 }`},
 		"BelowLimit": {change: func(v *report.Volume) { v.IndexMemory = 700e6 }, limit: "1G", text: "for all indexes, limit 954 MiB\n\n", json: `"memoryLimit": 1000000000 }`},
