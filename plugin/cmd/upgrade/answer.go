@@ -13,6 +13,7 @@ import (
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/live"
+	"github.com/function-chroma/function-chroma/plugin/rollout"
 	"github.com/function-chroma/function-chroma/plugin/status"
 )
 
@@ -30,7 +31,7 @@ func answer(ctx context.Context, client *cluster.Client, v *live.View, q questio
 	}
 	// The condition also has refusals of the Pod. But a wait, or the size of the PVC, says nothing about the image.
 	verdict, found := change.VerdictIn(decision, v, q.image), decision.Condition(string(finding.UpgradeBlocked)).Finding
-	if found.Level() == finding.Waiting || isAboutSize(string(found.Reason)) {
+	if found.Level() == finding.Waiting || rollout.IsAboutSize(string(found.Reason)) {
 		found = verdict.Finding()
 	}
 	if found.Level() != finding.Problem {
@@ -65,11 +66,6 @@ func answer(ctx context.Context, client *cluster.Client, v *live.View, q questio
 		out.WayBack = wayBack(v, back)
 	}
 	return out, nil
-}
-
-// isAboutSize says whether a reason of UpgradeBlocked is about the size of the PVC. It holds back no image.
-func isAboutSize(why string) bool {
-	return slices.Contains([]finding.Reason{finding.StorageNotShrunk, finding.StorageNotGrown, finding.StorageFixed}, finding.Reason(why))
 }
 
 // toApply is the command that changes the image.

@@ -18,6 +18,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/job/backups"
 	"github.com/function-chroma/function-chroma/plugin/live"
+	"github.com/function-chroma/function-chroma/plugin/rollout"
 )
 
 type applyOptions struct {
@@ -27,7 +28,7 @@ type applyOptions struct {
 	backup   bool
 
 	// The other options are for several Chromas.
-	selection selection
+	selection rollout.Selection
 	parallel  int
 	output    string
 }
@@ -72,8 +73,8 @@ others, and then exits with 3.`,
 	flags.BoolVar(&o.registry, "check-registry", true, "look for the tag in the registry")
 	flags.BoolVar(&o.backup, "backup", false, "back up first, and stop if the backup fails")
 	o.AddForceFlag(flags)
-	o.selection.addFlags(flags, "upgrade")
-	o.selection.joinSelectors(flags)
+	o.selection.AddFlags(flags, "upgrade")
+	o.selection.JoinSelectors(flags)
 	flags.IntVar(&o.parallel, "parallel", 1, "upgrades at a time, after the first")
 	factory.OutputFlag(flags, &o.output)
 	o.AddFlags(flags)
@@ -83,16 +84,15 @@ others, and then exits with 3.`,
 }
 
 func (o *applyOptions) validate(flags *pflag.FlagSet, args []string) error {
-	named, selected := len(args) == 1, o.selection.isSet()
+	named, selected := len(args) == 1, o.selection.IsSet()
+	invalid := o.selection.ValidateForChange(flags, "upgrade")
 	switch {
 	case named && (selected || flags.Changed("parallel") || o.output != ""):
 		return exit.Errorf(exit.Usage, "a name cannot be used with --all, --all-namespaces, --selector, --parallel or --output")
 	case named:
 		return nil
-	case flags.Changed("selector") && strings.TrimSpace(o.selection.selector) == "": // A variable of a script may be empty.
-		return exit.Errorf(exit.Usage, "--selector is empty, and would select every Chroma")
-	case o.selection.allNamespaces && flags.Changed("namespace"):
-		return exit.Errorf(exit.Usage, "--all-namespaces cannot be used with --namespace: it would upgrade the other namespaces too")
+	case invalid != nil:
+		return invalid
 	case o.image == "":
 		return exit.Errorf(exit.Usage, "--image is empty")
 	case !selected:
@@ -102,7 +102,7 @@ func (o *applyOptions) validate(flags *pflag.FlagSet, args []string) error {
 	case flags.Changed("wait") && !o.Follow:
 		return exit.Errorf(exit.Usage, "--wait=false needs a name: without one, the command waits to check each Chroma")
 	}
-	return o.selection.validate()
+	return nil
 }
 
 func (o *applyOptions) decide(ctx context.Context, v *live.View) (change.Action, error) {

@@ -17,6 +17,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/live"
 	"github.com/function-chroma/function-chroma/plugin/live/target"
+	"github.com/function-chroma/function-chroma/plugin/rollout"
 )
 
 type checkOptions struct {
@@ -27,7 +28,7 @@ type checkOptions struct {
 	name      string
 	image     string
 	filenames []string
-	selection selection
+	selection rollout.Selection
 	output    string
 }
 
@@ -59,8 +60,8 @@ would be after the next apply. The API server checks these files too, in a dry r
 	flags := command.Flags()
 	flags.StringVar(&o.image, "image", "", "the image to check, or only its version, like 1.5.10")
 	flags.StringSliceVarP(&o.filenames, "filename", "f", nil, "files and folders with Chromas; - reads standard input")
-	o.selection.addFlags(flags, "check")
-	keepLast := o.selection.lastSelector(flags)
+	o.selection.AddFlags(flags, "check")
+	keepLast := o.selection.LastSelector(flags)
 	command.PreRun = func(*cobra.Command, []string) { keepLast(f.Streams.ErrOut) }
 	factory.OutputFlag(flags, &o.output)
 	command.MarkFlagsOneRequired("image", "filename")
@@ -68,7 +69,7 @@ would be after the next apply. The API server checks these files too, in a dry r
 }
 
 func (o *checkOptions) complete(args []string) error {
-	err := o.selection.validate()
+	err := o.selection.Validate()
 	if err != nil {
 		return err
 	}
@@ -77,7 +78,7 @@ func (o *checkOptions) complete(args []string) error {
 		if err != nil {
 			return err
 		}
-		if o.selection.isSet() || len(o.filenames) > 0 {
+		if o.selection.IsSet() || len(o.filenames) > 0 {
 			return exit.Errorf(exit.Usage, "a name cannot be used with --all, --all-namespaces, --selector or --filename")
 		}
 	}

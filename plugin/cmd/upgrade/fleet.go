@@ -17,6 +17,7 @@ import (
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/job/backups"
 	"github.com/function-chroma/function-chroma/plugin/live"
+	"github.com/function-chroma/function-chroma/plugin/rollout"
 )
 
 // A fleet is the upgrade of several Chromas.
@@ -49,14 +50,14 @@ func (o *applyOptions) runFleet(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	objects, err := o.selection.list(ctx, client, namespace)
+	objects, err := o.selection.List(ctx, client, namespace)
 	if err != nil {
 		return err
 	}
 	o.Cluster = client
 	f := &fleet{applyOptions: o, tags: map[string]func() (string, error){}, troubled: map[*member]bool{}}
 	if len(objects) == 0 {
-		f.say(o.selection.nothingFound(namespace))
+		f.say(o.selection.NothingFound(namespace))
 	}
 	for _, object := range objects {
 		f.members = append(f.members, &member{
@@ -222,8 +223,8 @@ func (f *fleet) replaceServer(ctx context.Context, m *member, v *live.View) {
 
 // await the new server of a member. If it passes the check, the member gets the state.
 func (f *fleet) await(ctx context.Context, m *member, passed v1.UpgradeState) {
-	var trial stabilityCheck
-	var seen observation
+	var trial rollout.StabilityCheck
+	var seen rollout.Observation
 	err := f.single(m, f.outputOf(m)).Watch(ctx, f.Timeout, "a server that stays ready", func(ctx context.Context) (string, bool, error) {
 		object, err := f.Cluster.Find(ctx, cluster.Chroma(), m.Namespace, m.Name)
 		if err != nil {
@@ -231,7 +232,7 @@ func (f *fleet) await(ctx context.Context, m *member, passed v1.UpgradeState) {
 		}
 		if reason, message := f.exclusion(m, object); reason != "" {
 			// A user may have stopped the server because the new image fails.
-			m.fail(reason, exit.Errorf(exit.Refused, "the check of the new server could not end. %s", strings.TrimSpace(message+" "+seen.message)))
+			m.fail(reason, exit.Errorf(exit.Refused, "the check of the new server could not end. %s", strings.TrimSpace(message+" "+seen.Message)))
 			return "", true, nil
 		}
 		if now := specImage(object); now != m.To {
@@ -243,25 +244,25 @@ func (f *fleet) await(ctx context.Context, m *member, passed v1.UpgradeState) {
 			return "", false, err
 		}
 		seen = m.sight(v)
-		switch trial.after(seen, time.Now()) {
-		case serverWorking:
-			m.process = seen.process
+		switch trial.After(seen, time.Now()) {
+		case rollout.Working:
+			m.process = seen.Process
 			m.set(passed, "", "")
-		case serverFailing:
-			m.fail(seen.reason, exit.With(exit.Unhealthy, errors.New(seen.message)))
-		case serverStarting:
+		case rollout.Failing:
+			m.fail(seen.Reason, exit.With(exit.Unhealthy, errors.New(seen.Message)))
+		case rollout.Starting:
 		}
-		if trial.hadTrouble {
+		if trial.HadTrouble {
 			f.markTroubled(m)
 		}
-		if seen.state == serverWorking {
-			return "ready, and must stay ready for " + stableFor.String(), m.State != v1.UpgradeStarted, nil
+		if seen.State == rollout.Working {
+			return "ready, and must stay ready for " + rollout.StableFor.String(), m.State != v1.UpgradeStarted, nil
 		}
-		return "waiting: " + seen.reason, m.State != v1.UpgradeStarted, nil
+		return "waiting: " + seen.Reason, m.State != v1.UpgradeStarted, nil
 	})
 	if err != nil && ctx.Err() == nil {
-		if seen.message != "" {
-			err = fmt.Errorf("%w. %s", err, seen.message)
+		if seen.Message != "" {
+			err = fmt.Errorf("%w. %s", err, seen.Message)
 		}
 		m.fail(reasonError, err)
 	}

@@ -17,6 +17,7 @@ import (
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/job/backups"
 	"github.com/function-chroma/function-chroma/plugin/live"
+	"github.com/function-chroma/function-chroma/plugin/rollout"
 )
 
 // Reasons of results that the function does not have.
@@ -44,7 +45,7 @@ type member struct {
 	// wasChecked: the agent had checked the data before this run changed the image.
 	wasChecked bool
 	// process that has passed the check.
-	process process
+	process rollout.Process
 }
 
 func (m *member) String() string { return m.Namespace + "/" + m.Name }
@@ -54,10 +55,10 @@ func (m *member) hasPassed() bool {
 }
 
 // sight the new server of a member. It fails if the upgrade has cost the data its protection.
-func (m *member) sight(v *live.View) observation {
-	seen := sight(v, m.To)
-	if message := unchecked(v); seen.state == serverWorking && m.wasChecked && message != "" {
-		seen.state, seen.reason, seen.message = serverFailing, string(finding.NotChecked), message
+func (m *member) sight(v *live.View) rollout.Observation {
+	seen := rollout.Sight(v, m.To)
+	if message := rollout.Unchecked(v); seen.State == rollout.Working && m.wasChecked && message != "" {
+		seen.State, seen.Reason, seen.Message = rollout.Failing, string(finding.NotChecked), message
 	}
 	return seen
 }
@@ -91,7 +92,7 @@ func (f *fleet) exclusion(m *member, object *unstructured.Unstructured) (reason,
 		return reasonDeleted, "The Chroma was deleted."
 	}
 	switch hibernated, _, _ := unstructured.NestedBool(object.Object, "spec", "hibernate"); {
-	case !f.selection.matches(object):
+	case !f.selection.Matches(object):
 		return reasonNotSelected, "The Chroma no longer has the selected labels."
 	case isDistributed(object):
 		return reasonDistributed, "A distributed Chroma has spec.distributed.version instead of an image."
@@ -145,27 +146,27 @@ func (f *fleet) assess(ctx context.Context, m *member, object *unstructured.Unst
 	}
 	m.To = imageFor(v, f.image)
 	if !started {
-		m.wasChecked = isChecked(v)
+		m.wasChecked = rollout.IsChecked(v)
 		f.try(ctx, m, v)
 		return v
 	}
-	if message := unchecked(v); message != "" { // Nothing says whether the data was checked before the upgrade.
+	if message := rollout.Unchecked(v); message != "" { // Nothing says whether the data was checked before the upgrade.
 		m.Notes = []string{message}
 	}
-	switch seen := sight(v, m.To); {
-	case seen.state == serverFailing:
-		m.fail(seen.reason, exit.With(exit.Unhealthy, errors.New(seen.message)))
-	case seen.proven:
+	switch seen := rollout.Sight(v, m.To); {
+	case seen.State == rollout.Failing:
+		m.fail(seen.Reason, exit.With(exit.Unhealthy, errors.New(seen.Message)))
+	case seen.Proven:
 		m.set(v1.UpgradeCurrent, "", "")
 	default:
-		m.set(v1.UpgradeStarted, seen.reason, "")
+		m.set(v1.UpgradeStarted, seen.Reason, "")
 	}
 	return v
 }
 
 // try the upgrade of a member in a dry run. So a missing permission shows before the first server stops.
 func (f *fleet) try(ctx context.Context, m *member, v *live.View) {
-	if reason, message := trouble(v); reason != "" {
+	if reason, message := rollout.Trouble(v); reason != "" {
 		m.set(v1.UpgradeRefused, reason, "Only a healthy Chroma is upgraded without its name. "+message)
 		return
 	}

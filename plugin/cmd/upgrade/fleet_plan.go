@@ -20,19 +20,19 @@ func (o *planOptions) runFleet(ctx context.Context) error {
 	if o.trace {
 		return exit.Errorf(exit.Usage, "--trace needs a name. For the steps of many Chromas, use --output json")
 	}
-	if err := o.selection.validate(); err != nil {
+	if err := o.selection.Validate(); err != nil {
 		return err
 	}
 	client, namespace, err := o.factory.ClientAndNamespace()
 	if err != nil {
 		return err
 	}
-	selected, err := o.selection.list(ctx, client, namespace)
+	selected, err := o.selection.List(ctx, client, namespace)
 	if err != nil {
 		return err
 	}
 	if len(selected) == 0 {
-		_, _ = fmt.Fprintln(o.factory.Streams.ErrOut, o.selection.nothingFound(namespace))
+		_, _ = fmt.Fprintln(o.factory.Streams.ErrOut, o.selection.NothingFound(namespace))
 	}
 	objects, notes := singleNodes(selected, "has no plan")
 	list := v1.UpgradePlanList{Header: v1.HeaderOf(v1.KindUpgradePlanList), Items: make([]v1.UpgradePlan, len(objects)), Notes: notes}

@@ -7,6 +7,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
+	"github.com/function-chroma/function-chroma/plugin/rollout"
 )
 
 // recheckSome members before a write: the first upgrade, and the member whose last check is the oldest. A server can break at
@@ -42,13 +43,13 @@ func (f *fleet) recheck(ctx context.Context, m *member) {
 	passed := m.State
 	seen, gone := f.glance(ctx, m)
 	switch failed, _ := f.troubles(); {
-	case gone, seen.state == serverWorking && seen.process == m.process:
+	case gone, seen.State == rollout.Working && seen.Process == m.process:
 		return
-	case seen.process.pod == m.process.pod && seen.process.restarts > m.process.restarts:
+	case seen.Process.Pod == m.process.Pod && seen.Process.Restarts > m.process.Restarts:
 		// A server that crashes at each query is ready again in between.
-		m.fail(reasonRestarted, exit.Errorf(exit.Unhealthy, "the server has restarted after its check. To see why: kubectl logs %s -n %s --previous", seen.pod, m.Namespace))
+		m.fail(reasonRestarted, exit.Errorf(exit.Unhealthy, "the server has restarted after its check. To see why: kubectl logs %s -n %s --previous", seen.Pod, m.Namespace))
 	case failed: // The run has stopped, and does not wait for another check.
-		m.set(v1.UpgradeStarted, seen.reason, seen.message)
+		m.set(v1.UpgradeStarted, seen.Reason, seen.Message)
 	default:
 		m.set(v1.UpgradeStarted, "", "")
 		f.await(ctx, m, passed)
@@ -63,17 +64,17 @@ func (f *fleet) recheck(ctx context.Context, m *member) {
 
 // glance at the server of a member. Gone: the member is no longer for this command. After an error or a change of the image, the
 // observation is empty, and the whole check says why.
-func (f *fleet) glance(ctx context.Context, m *member) (seen observation, gone bool) {
+func (f *fleet) glance(ctx context.Context, m *member) (seen rollout.Observation, gone bool) {
 	object, err := f.Cluster.Find(ctx, cluster.Chroma(), m.Namespace, m.Name)
 	if err != nil {
-		return observation{}, false
+		return rollout.Observation{}, false
 	}
 	if reason, _ := f.exclusion(m, object); reason != "" {
-		return observation{}, true
+		return rollout.Observation{}, true
 	}
 	v, err := f.view(ctx, object)
 	if err != nil || specImage(object) != m.To {
-		return observation{}, false
+		return rollout.Observation{}, false
 	}
 	return m.sight(v), false
 }

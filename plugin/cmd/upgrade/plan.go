@@ -24,6 +24,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/preview"
 	"github.com/function-chroma/function-chroma/plugin/preview/trace"
 	"github.com/function-chroma/function-chroma/plugin/render"
+	"github.com/function-chroma/function-chroma/plugin/rollout"
 )
 
 type planOptions struct {
@@ -31,7 +32,7 @@ type planOptions struct {
 	image     string
 	output    string
 	trace     bool
-	selection selection
+	selection rollout.Selection
 	files     render.Files
 }
 
@@ -59,7 +60,7 @@ with earlier files, and needs no cluster. It exits with 3 if a change is held.`,
 		Args: factory.Arguments(0, 1, "at most one name"),
 		RunE: func(command *cobra.Command, args []string) error {
 			switch has := command.Flags().Changed; {
-			case has("filename") && (len(args) > 0 || has("image") || o.trace || o.selection.isSet()):
+			case has("filename") && (len(args) > 0 || has("image") || o.trace || o.selection.IsSet()):
 				return exit.Errorf(exit.Usage, "-f cannot be used with a name, --image, --trace, --all, --all-namespaces or --selector")
 			case has("composition") && !has("previous"):
 				return exit.Errorf(exit.Usage, "--composition is for --previous. To compare a new Composition with the cluster, give it to -f")
@@ -71,14 +72,14 @@ with earlier files, and needs no cluster. It exits with 3 if a change is held.`,
 				return exit.Errorf(exit.Usage, `required flag(s) "image" not set`)
 			case len(args) == 0:
 				return o.runFleet(command.Context())
-			case o.selection.isSet():
+			case o.selection.IsSet():
 				return exit.Errorf(exit.Usage, "a name cannot be used with --all, --all-namespaces or --selector")
 			}
 			return o.run(command.Context(), args[0])
 		},
 	}
-	o.selection.addFlags(command.Flags(), "preview")
-	o.selection.joinSelectors(command.Flags())
+	o.selection.AddFlags(command.Flags(), "preview")
+	o.selection.JoinSelectors(command.Flags())
 	command.Flags().StringVar(&o.image, "image", "", "the new image, or only its version, like 1.5.10")
 	o.files.AddSourceFlags(command.Flags(), "changed ValdOperatorReleases")
 	o.files.AddPreviousFlag(command.Flags())
@@ -165,7 +166,7 @@ func withResult(plan v1.UpgradePlan, view *live.View, verdict change.Verdict, ru
 		return plan, fmt.Errorf("cannot read the upgraded %s: %w", change.Name(view.Object), err)
 	}
 	plan.Runs = composite.Status.Image
-	if blocked := live.ConditionOf(xr, string(finding.UpgradeBlocked)); blocked.Status == "True" && !isAboutSize(blocked.Reason) {
+	if blocked := live.ConditionOf(xr, string(finding.UpgradeBlocked)); blocked.Status == "True" && !rollout.IsAboutSize(blocked.Reason) {
 		plan.Refused, plan.Message = blocked.Reason, blocked.Message
 		return plan, nil
 	}

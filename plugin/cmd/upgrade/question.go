@@ -77,7 +77,7 @@ func (o *checkOptions) questions(ctx context.Context) (out []question, notes []s
 		object, err := o.client.Get(ctx, cluster.Chroma(), o.namespace, o.name)
 		return []question{{object: object, image: o.image}}, nil, err
 	default:
-		objects, err = o.selection.list(ctx, o.client, o.namespace)
+		objects, err = o.selection.List(ctx, o.client, o.namespace)
 	}
 	if !isFile {
 		objects, notes = singleNodes(objects, "is not checked")

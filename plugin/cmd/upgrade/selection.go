@@ -2,118 +2,21 @@ package upgrade
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
 
-	"github.com/spf13/pflag"
 	"golang.org/x/sync/errgroup"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/labels"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/internal/cluster"
-	"github.com/function-chroma/function-chroma/internal/exit"
-	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/image"
 	"github.com/function-chroma/function-chroma/plugin/change"
-	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/live"
 	"github.com/function-chroma/function-chroma/plugin/terminal"
 )
-
-// A selection of Chromas by their namespace and labels.
-type selection struct {
-	// all of the namespace. Only apply needs the flag: a script must not upgrade them because its name is empty.
-	all           bool
-	allNamespaces bool
-	selector      string
-}
-
-func (s *selection) addFlags(flags *pflag.FlagSet, verb string) {
-	flags.BoolVar(&s.all, "all", false, verb+" all Chromas of the namespace")
-	factory.AllNamespacesFlag(flags, &s.allNamespaces)
-	flags.StringVarP(&s.selector, "selector", "l", "", verb+" only Chromas with these labels")
-}
-
-// joinSelectors lets a repeated --selector need all of its labels. In check, the last one counts, as in earlier releases.
-func (s *selection) joinSelectors(flags *pflag.FlagSet) {
-	flags.Lookup("selector").Value = &selectorFlag{text: &s.selector}
-}
-
-// lastSelector lets only the last --selector count. The function that it returns runs after parsing, and warns about the others.
-func (s *selection) lastSelector(flags *pflag.FlagSet) func(warnings io.Writer) {
-	given := &selectorFlag{text: &s.selector}
-	flags.Lookup("selector").Value = given
-	return func(warnings io.Writer) {
-		if len(given.parts) > 1 {
-			s.selector = given.parts[len(given.parts)-1]
-			_, _ = fmt.Fprintf(warnings, "warning: only the last --selector counts in upgrade check. To need all labels, as plan and apply do, use: -l %s\n",
-				finding.Quote(given.String()))
-		}
-	}
-}
-
-// A selectorFlag joins its values. In kubectl only the last one counts, which would upgrade more Chromas.
-type selectorFlag struct {
-	text  *string
-	parts []string
-}
-
-func (f *selectorFlag) String() string { return strings.Join(f.parts, ",") }
-
-func (*selectorFlag) Type() string { return "string" }
-
-func (f *selectorFlag) Set(part string) error {
-	f.parts = append(f.parts, part)
-	*f.text = f.String()
-	return nil
-}
-
-func (s *selection) isSet() bool { return s.all || s.allNamespaces || s.selector != "" }
-
-func (s *selection) validate() error {
-	if s.all && s.selector != "" {
-		return exit.Errorf(exit.Usage, "--all cannot be used with --selector")
-	}
-	if _, err := labels.Parse(s.selector); err != nil {
-		return exit.Errorf(exit.Usage, "--selector: %w", err)
-	}
-	return nil
-}
-
-func (s *selection) matches(object *unstructured.Unstructured) bool {
-	selector, err := labels.Parse(s.selector)
-	return err == nil && selector.Matches(labels.Set(object.GetLabels()))
-}
-
-// list the selected Chromas, sorted by namespace and name.
-func (s *selection) list(ctx context.Context, client *cluster.Client, namespace string) ([]*unstructured.Unstructured, error) {
-	if s.allNamespaces {
-		namespace = ""
-	}
-	objects, err := client.List(ctx, cluster.Chroma(), namespace, s.selector)
-	slices.SortFunc(objects, func(a, b *unstructured.Unstructured) int {
-		return cmp.Or(cmp.Compare(a.GetNamespace(), b.GetNamespace()), cmp.Compare(a.GetName(), b.GetName()))
-	})
-	return objects, err
-}
-
-// nothingFound says where the command has looked.
-func (s *selection) nothingFound(namespace string) string {
-	text := "No Chromas found"
-	if !s.allNamespaces {
-		text += " in namespace " + namespace
-	}
-	if s.selector != "" {
-		text += " with the labels " + s.selector
-	}
-	return text + "."
-}
 
 func isDistributed(object *unstructured.Unstructured) bool {
 	return live.Text(object, "spec", "mode") == string(chroma.ModeDistributed)
