@@ -83,7 +83,6 @@ func Conditions() []Condition {
 		{Compacted, Warns, onFalse, "Whether the last request to compact the volume erased all deleted data."},
 		{SwitchPending, Impairs, onTrue, "Whether old Valds still run although the ValdOperatorRelease no longer needs them."},
 		{FieldsIgnored, Impairs, onTrue, "Whether a ValdOperatorRelease or a distributed Chroma has fields that do not have their full effect."},
-		{RestartPending, Impairs, onTrue, "Whether a restart would give components of distributed Chroma new settings."},
 		{HistoryKept, Warns, onFalse, "Whether the log keeps spec.storage.history, and this is enough to restore each second between two backups. False is only a warning."},
 		{PostgresReady, Warns, onFalse, "Whether distributed Chroma can use Postgres with the given credentials."},
 		{ObjectStorageReady, Warns, onFalse, "Whether distributed Chroma can use the bucket with the given credentials."},
@@ -93,9 +92,18 @@ func Conditions() []Condition {
 		{ChartVerified, Warns, onFalse, "Whether the objects of this version were compared with its own chart."},
 		{Repaired, Warns, onTrue, "Which component the function last restarted because of a known failure of Chroma."},
 		{DefinitionCurrent, Warns, onFalse, "Whether the CompositeResourceDefinition declares all fields that the function writes into the status."},
+		{RestartPending, Impairs, onTrue, "Whether a restart would give a single node another agent, or components of distributed Chroma new settings."},
 		{Ready, Warns, onFalse, "Whether all composed resources are ready. Crossplane sets this condition. Other conditions have the reason."},
 		{Responsive, Warns, onFalse, "Whether Crossplane reacts to changes at once. After many changes, it reacts more slowly for some minutes."},
 	}
+}
+
+// EffectOf a failure with this reason. An outdated agent goes on with what it has done before the upgrade.
+func (c Condition) EffectOf(why Reason) Effect {
+	if why == AgentOutdated {
+		return Warns
+	}
+	return c.Effect
 }
 
 // Rank of a type in Conditions. An unknown type comes last.

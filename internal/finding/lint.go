@@ -16,6 +16,8 @@ func Lint() []Entry {
 		check(KeyWithoutValue, "The API server drops a key without a value, so a protection is off.", "Add the value."),
 		check(GeneratedName, "Backups belong to a name. An object with a generated name starts empty after a disaster.", "Set metadata.name."),
 		check(DoubtfulAnnotation, "An annotation has no effect, or does not belong in Git.", "Correct or remove it."),
+		check(NoMemoryLimit, "Without a memory limit, a server can exhaust its Node, and no alert warns you.", "Set spec.resources.limits.memory."),
+		check(CeilingTooLow, "spec.storage.maxSize or spec.maxMemory is below the present size, which then never grows.", "Raise the ceiling, or remove it."),
 		check(QuotaTooSmall, "A ResourceQuota of the files would refuse a PVC.", "Raise the quota, or request less."),
 		check(IneffectiveTokens, "A Secret does not give its clients the access that it seems to give.", correct),
 		check(ChangeNotCompared, "The change of a Vald cannot be compared with the files of --previous.", "Add the earlier file of the object to --previous."),

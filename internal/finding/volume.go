@@ -78,6 +78,11 @@ func Volume() []Entry {
 			because("The agent checks the data before the server starts, and keeps Chroma's write-ahead log, from which it builds damaged indexes again."),
 		good(AgentDisabled, on(DataIntact), "The agent is disabled, so a power failure can damage the data.",
 			advise("To enable it, set agent.mode to Enabled in the installation's settings (the chart's value input, or install --input).")),
+		problem(AgentOutdated, on(RestartPending), "The Pod has an outdated agent, and gets the present one only with a restart.",
+			do("To restart the server", "kubectl chroma restart <name> -n <namespace>"),
+			do("To restart all such Chromas, one at a time", "kubectl chroma restart --pending --all-namespaces")).
+			because("Upgrading function-chroma restarts no server. Until the restart, the server lacks the newer protections and metrics."),
+		good(AgentCurrent, on(RestartPending), "No outdated agent waits for a restart."),
 	}, history()...)
 }
 

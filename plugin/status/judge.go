@@ -122,7 +122,9 @@ func (s situation) outranking(kind finding.ConditionType) []v1.Condition {
 func (s situation) attention() (found v1.Condition, serves bool) {
 	candidates := s.ofCrossplane()
 	for _, known := range finding.Conditions() {
-		candidates = append(append(candidates, s.outranking(known.Type)...), conditionIf(known.Effect != finding.Warns, s.failed(known.Type)))
+		failed := s.failed(known.Type)
+		onlyWarns := known.EffectOf(finding.Reason(failed.Reason)) == finding.Warns
+		candidates = append(append(candidates, s.outranking(known.Type)...), conditionIf(!onlyWarns, failed))
 		if at := slices.IndexFunc(candidates, func(c v1.Condition) bool { return c.Status+c.Reason != "" }); at >= 0 {
 			return candidates[at], known.Effect != finding.Stops
 		}

@@ -23,6 +23,7 @@ func summary(object *unstructured.Unstructured, machinery finding.Reason) v1.Sum
 		incident: out.Incident != "", cutOff: isCutOff(live.Conditions(object)), conditions: live.Conditions(object),
 	}.attention()
 	out.Attention = attention.Reason
+	out.RestartPending = live.ConditionOf(object, string(finding.RestartPending)).Status == statusTrue
 	return out
 }
 

@@ -69,6 +69,9 @@ func (q Query) Rows(list v1.StatusList) [][]terminal.Cell {
 		row := terminal.Plain(name, terminal.Dash(item.Phase), terminal.Dash(image), terminal.Dash(item.Data), terminal.Dash(attention(item)), terminal.Dash(age(q.Now(), item.Created)))
 		row[1].Paint = severity(q.Palette(), item.Attention)
 		row[4].Paint = row[1].Paint
+		if item.Attention == "" && item.RestartPending {
+			row[4].Paint = q.Palette().Warn
+		}
 		if q.Namespace == "" {
 			row = append(terminal.Plain(item.Namespace), row...)
 		}
@@ -80,10 +83,14 @@ func (q Query) Rows(list v1.StatusList) [][]terminal.Cell {
 	return rows
 }
 
-// attention as the table shows it: an open incident has its code.
+// attention as the table shows it: an open incident has its code, and a pending restart follows any other problem.
 func attention(item v1.Summary) string {
-	if item.Incident != "" && item.Attention == string(finding.DataVersionUnknown) {
-		return "Incident " + item.Incident
+	text := item.Attention
+	if item.Incident != "" && text == string(finding.DataVersionUnknown) {
+		text = "Incident " + item.Incident
 	}
-	return item.Attention
+	if item.RestartPending && text != string(finding.SettingsOutdated) {
+		text = strings.TrimPrefix(text+", "+string(finding.RestartPending), ", ")
+	}
+	return text
 }

@@ -76,6 +76,8 @@ const (
 	AnnotationAdmittedImage = Group + "/admitted-image"
 	// AnnotationWantedImage is the image that the function applied.
 	AnnotationWantedImage = Group + "/wanted-image"
+	// AnnotationWantedAgent is the image of the agent that the function applied.
+	AnnotationWantedAgent = Group + "/wanted-agent"
 	// AnnotationWantedProduct is the product of the wanted image. The repository of a mirror does not show it.
 	AnnotationWantedProduct = Group + "/wanted-product"
 	// AnnotationConfig is the configuration file that the server was started with.

@@ -14,6 +14,7 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/decider/singlenode/objects"
+	"github.com/function-chroma/function-chroma/function/decider/singlenode/outdated"
 	"github.com/function-chroma/function-chroma/function/decider/singlenode/versioning"
 	"github.com/function-chroma/function-chroma/function/shared/admission"
 	"github.com/function-chroma/function-chroma/function/shared/protocol"
@@ -43,6 +44,10 @@ func (w world) askForAgent() map[string]reconcile.Requirement {
 	questions := admission.Questions(w.chroma.GetNamespace())
 	maps.Copy(questions, workload.AgentQuestions(agent))
 	return questions
+}
+
+func (w world) serverForOutdated() outdated.Server {
+	return outdated.Server{Pod: w.pod.object(), Agent: w.settings.Agent}
 }
 
 // An agentPlan is the agent of a new Pod. Without an image, the Pod has none.

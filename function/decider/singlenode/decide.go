@@ -100,8 +100,10 @@ func (a assessment) result(d decision) (reconcile.Result, error) {
 	ofHistory := history.Decide(a.featureInput(finding.HistoryKept), a.chroma.Spec, historyIn(d.volume))
 	ofCompaction, compactions := a.compaction.Decide(a.featureInput(finding.Compacted), d.pod.compaction)
 	ofGrowth, grown := a.growthResult(d)
+	ofAgent := a.serverForOutdated().Decide(a.featureInput(finding.RestartPending), a.answers)
 	merged := feature.Merge(
-		ofServer, ofRestore, ofBackups, ofContinuous, ofGateway, ofHistory, ofCompaction, ofGrowth, a.retireFormerObjects(),
+		ofServer, ofRestore, ofBackups, ofContinuous, ofGateway, ofHistory, ofCompaction, ofGrowth, ofAgent,
+		a.retireFormerObjects(),
 	)
 
 	plan, err := a.Plan(restored.CloseServices(merged.Resources, chroma.RoleService))

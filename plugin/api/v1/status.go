@@ -191,6 +191,8 @@ type Volume struct {
 	Free int64 `json:"free"`
 	// The unused space inside the database, in bytes. Records and the log use it first, but an index cannot use it.
 	FreePages int64 `json:"freePages,omitempty"`
+	// The space that new data may still take before the server refuses it, in bytes. Missing if the agent is too old to tell.
+	Room *int64 `json:"room,omitempty"`
 	// The number of collections.
 	Collections int64 `json:"collections"`
 	// The number of records in all collections.
@@ -468,6 +470,8 @@ type Summary struct {
 	Data string `json:"data,omitempty"`
 	// The reason of the most important problem. Empty if there is none.
 	Attention string `json:"attention,omitempty"`
+	// Whether the condition RestartPending is True.
+	RestartPending bool `json:"restartPending,omitempty"`
 	// The code of the open incident.
 	Incident string `json:"incident,omitempty"`
 	// The address for clients in the cluster.

@@ -38,6 +38,7 @@ func newRestart(f factory.Factory) *cobra.Command {
 	})
 	command.Flags().StringVar(&component, "component", "", "the component of a distributed Chroma, like queryService")
 	mark(command.Flags(), "component", "Use: kubectl rollout restart KIND/WORKLOAD")
+	command.MarkFlagsMutuallyExclusive("component", "pending")
 	return command
 }
 

@@ -23,15 +23,21 @@ func New(f factory.Factory) *cobra.Command {
 func NewWith(f factory.Factory, instead Instead) *cobra.Command {
 	o := &change.Options{Factory: f}
 	command := o.Command(&cobra.Command{
-		Use:   "restart NAME",
+		Use:   "restart (NAME | --pending)",
 		Short: "Restart the server of a Chroma, or all its components",
 		Long: `Restart the server of a single-node Chroma: delete its Pod, so that the function creates it again. The server is down
 until then: requests fail, or wait in the gateway. If the function would not create the Pod again, for example during an
 incident, the command refuses.
 
 For a distributed Chroma, the command sets an annotation. The function then restarts the components tier by tier, with the
-settings of its own release. To restart only one component, use kubectl rollout restart.`,
-		Example: `  kubectl chroma restart demo --wait`,
+settings of its own release. To restart only one component, use kubectl rollout restart.
+
+With --pending, the command restarts each single-node Chroma whose Pod has an outdated agent, one at a time. It waits until
+each new server stays ready with its agent, and stops at the first failure. It leaves a Chroma unchanged that is not
+healthy or cannot restart, restarts the others, and then exits with 3.`,
+		Example: `  kubectl chroma restart demo --wait
+  kubectl chroma restart --pending -A --dry-run=client
+  kubectl chroma restart --pending -A -l tier=test`,
 	}, func(ctx context.Context, v *live.View) (change.Action, error) {
 		switch other, err := instead(ctx, o, v); {
 		case err != nil:
@@ -45,5 +51,6 @@ settings of its own release. To restart only one component, use kubectl rollout 
 	})
 	o.AddForceFlag(command.Flags())
 	o.AddFollowFlags(command.Flags())
+	addPending(command, o)
 	return command
 }

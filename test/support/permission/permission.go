@@ -211,7 +211,7 @@ func Commands() []Command {
 		{"render", nil},
 		{"report", both(append(view(), forward(), like("get", "", "pods/log"), like("get", groupPackages, "deploymentruntimeconfigs"), like("get", "", "secrets"), like("get", "", "pods/proxy")), parts())},
 		{"repair", append(restarting(), forward(), like("get", "", "secrets"), need("get", "", "pods/proxy"), need("create", "", "pods/proxy"))},
-		{"restart", append(restarting(), like("patch", groupChroma, "chromas"))},
+		{"restart", append(restarting(), like("patch", groupChroma, "chromas"), like("list", groupChroma, "chromas"))},
 		{"restore", firm(both(both(append(reading(), need("create", groupChroma, "chromas"), patch,
 			like("patch", groupVald, "valdoperatorreleases"), like("get", "", "persistentvolumes"), like("list", "", "nodes"),
 			like("patch", "", "persistentvolumes"), like("delete", "", "persistentvolumeclaims"), forward(),

@@ -63,6 +63,7 @@ func WithAgent(
 		WithResources(workload.Resources(agent.Resources.Requests, agent.Resources.Limits))
 	// Watch must see the process of the server to raise its limit of open files.
 	pod.Spec.WithInitContainers(prepare).WithContainers(watch).WithShareProcessNamespace(true)
+	pod.WithAnnotations(map[string]string{chroma.AnnotationWantedAgent: agent.Image})
 	for _, name := range agent.PullSecrets {
 		workload.AddPullSecret(pod.Spec, name)
 	}

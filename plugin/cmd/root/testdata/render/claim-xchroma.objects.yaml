@@ -124,7 +124,8 @@ metadata:
       port: 8000
       stdout_tracing: true
     chroma.chromadotnet.org/data-before: '{"dataRecord":"6a99b44c-0000-4000-8000-00000000000c/0","dataSchema":1}'
-    chroma.chromadotnet.org/user-hash: 5e2577c98c4aa079
+    chroma.chromadotnet.org/user-hash: 912267bfaa0f3ba3
+    chroma.chromadotnet.org/wanted-agent: ghcr.io/function-chroma/function-chroma:v0.1.0
     chroma.chromadotnet.org/wanted-image: docker.io/chromadb/chroma:1.5.9
     chroma.chromadotnet.org/wanted-product: chroma
     crossplane.io/composition-resource-name: pod
@@ -166,6 +167,9 @@ spec:
         port: http
       periodSeconds: 5
       timeoutSeconds: 5
+    resources:
+      limits:
+        memory: 2Gi
     securityContext:
       allowPrivilegeEscalation: false
       capabilities:
@@ -195,6 +199,15 @@ spec:
     - --folder=/data
     command:
     - /agent
+    env:
+    - name: CHROMA_VOLUME
+      value: team-a/demo-1
+    - name: CHROMA_MEMORY_LIMIT
+      valueFrom:
+        resourceFieldRef:
+          containerName: chroma
+          divisor: "1"
+          resource: limits.memory
     image: ghcr.io/function-chroma/function-chroma:v0.1.0
     imagePullPolicy: IfNotPresent
     name: watch
@@ -232,8 +245,20 @@ spec:
     - --version=chroma=1.5.9
     command:
     - /agent
+    env:
+    - name: CHROMA_VOLUME
+      value: team-a/demo-1
+    - name: CHROMA_MEMORY_LIMIT
+      valueFrom:
+        resourceFieldRef:
+          containerName: chroma
+          divisor: "1"
+          resource: limits.memory
     image: ghcr.io/function-chroma/function-chroma:v0.1.0
     name: prepare
+    resources:
+      limits:
+        memory: 2Gi
     securityContext:
       allowPrivilegeEscalation: false
       capabilities:

@@ -161,7 +161,8 @@ metadata:
       port: 8000
       stdout_tracing: true
     chroma.chromadotnet.org/data-before: '{"dataRecord":"08d12dfd-0000-4000-8000-00000000000d/0","dataSchema":1}'
-    chroma.chromadotnet.org/user-hash: 71750ea5cdfd4153
+    chroma.chromadotnet.org/user-hash: 683af1bc39f4194b
+    chroma.chromadotnet.org/wanted-agent: ghcr.io/function-chroma/function-chroma:v0.1.0
     chroma.chromadotnet.org/wanted-image: docker.io/chromadb/chroma:1.5.9
     chroma.chromadotnet.org/wanted-product: chroma
     crossplane.io/composition-resource-name: pod
@@ -206,6 +207,9 @@ spec:
         port: http
       periodSeconds: 5
       timeoutSeconds: 5
+    resources:
+      limits:
+        memory: 2Gi
     securityContext:
       allowPrivilegeEscalation: false
       capabilities:
@@ -238,6 +242,15 @@ spec:
     - --limited-tokens=/limited-tokens
     command:
     - /agent
+    env:
+    - name: CHROMA_VOLUME
+      value: default/protected-1
+    - name: CHROMA_MEMORY_LIMIT
+      valueFrom:
+        resourceFieldRef:
+          containerName: chroma
+          divisor: "1"
+          resource: limits.memory
     image: ghcr.io/function-chroma/function-chroma:v0.1.0
     imagePullPolicy: IfNotPresent
     name: watch
@@ -313,8 +326,20 @@ spec:
     - --version=chroma=1.5.9
     command:
     - /agent
+    env:
+    - name: CHROMA_VOLUME
+      value: default/protected-1
+    - name: CHROMA_MEMORY_LIMIT
+      valueFrom:
+        resourceFieldRef:
+          containerName: chroma
+          divisor: "1"
+          resource: limits.memory
     image: ghcr.io/function-chroma/function-chroma:v0.1.0
     name: prepare
+    resources:
+      limits:
+        memory: 2Gi
     securityContext:
       allowPrivilegeEscalation: false
       capabilities:

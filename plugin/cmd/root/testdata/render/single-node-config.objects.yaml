@@ -127,6 +127,7 @@ metadata:
       stdout_tracing: true
     chroma.chromadotnet.org/data-before: '{"dataRecord":"a708a7ae-0000-4000-8000-00000000000e/0","dataSchema":1}'
     chroma.chromadotnet.org/user-hash: 6b4edbd52a912007
+    chroma.chromadotnet.org/wanted-agent: ghcr.io/function-chroma/function-chroma:v0.1.0
     chroma.chromadotnet.org/wanted-image: docker.io/chromadb/chroma:1.5.9
     chroma.chromadotnet.org/wanted-product: chroma
     crossplane.io/composition-resource-name: pod
@@ -209,6 +210,15 @@ spec:
     - --limited-tokens=/limited-tokens
     command:
     - /agent
+    env:
+    - name: CHROMA_VOLUME
+      value: default/search-1
+    - name: CHROMA_MEMORY_LIMIT
+      valueFrom:
+        resourceFieldRef:
+          containerName: chroma
+          divisor: "1"
+          resource: limits.memory
     image: ghcr.io/function-chroma/function-chroma:v0.1.0
     imagePullPolicy: IfNotPresent
     name: watch
@@ -284,6 +294,15 @@ spec:
     - --version=chroma=1.5.9
     command:
     - /agent
+    env:
+    - name: CHROMA_VOLUME
+      value: default/search-1
+    - name: CHROMA_MEMORY_LIMIT
+      valueFrom:
+        resourceFieldRef:
+          containerName: chroma
+          divisor: "1"
+          resource: limits.memory
     image: ghcr.io/function-chroma/function-chroma:v0.1.0
     name: prepare
     resources:

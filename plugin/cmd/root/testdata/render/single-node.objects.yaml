@@ -119,6 +119,7 @@ metadata:
       stdout_tracing: true
     chroma.chromadotnet.org/data-before: '{"dataRecord":"cc623a9b-0000-4000-8000-00000000000b/0","dataSchema":1}'
     chroma.chromadotnet.org/user-hash: 9710cf9f3ef55dba
+    chroma.chromadotnet.org/wanted-agent: ghcr.io/function-chroma/function-chroma:v0.1.0
     chroma.chromadotnet.org/wanted-image: docker.io/chromadb/chroma:1.5.9
     chroma.chromadotnet.org/wanted-product: chroma
     crossplane.io/composition-resource-name: pod
@@ -193,6 +194,15 @@ spec:
     - --folder=/data
     command:
     - /agent
+    env:
+    - name: CHROMA_VOLUME
+      value: default/demo-1
+    - name: CHROMA_MEMORY_LIMIT
+      valueFrom:
+        resourceFieldRef:
+          containerName: chroma
+          divisor: "1"
+          resource: limits.memory
     image: ghcr.io/function-chroma/function-chroma:v0.1.0
     imagePullPolicy: IfNotPresent
     name: watch
@@ -230,6 +240,15 @@ spec:
     - --version=chroma=1.5.9
     command:
     - /agent
+    env:
+    - name: CHROMA_VOLUME
+      value: default/demo-1
+    - name: CHROMA_MEMORY_LIMIT
+      valueFrom:
+        resourceFieldRef:
+          containerName: chroma
+          divisor: "1"
+          resource: limits.memory
     image: ghcr.io/function-chroma/function-chroma:v0.1.0
     name: prepare
     resources:

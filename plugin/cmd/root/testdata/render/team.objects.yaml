@@ -484,6 +484,7 @@ metadata:
     chroma.chromadotnet.org/needs-data: "true"
     chroma.chromadotnet.org/restore-id: on-create
     chroma.chromadotnet.org/user-hash: 67fbc103b245d3d0
+    chroma.chromadotnet.org/wanted-agent: ghcr.io/function-chroma/function-chroma:v0.1.0
     chroma.chromadotnet.org/wanted-image: docker.io/chromadb/chroma:1.5.9
     chroma.chromadotnet.org/wanted-product: chroma
     crossplane.io/composition-resource-name: pod
@@ -572,6 +573,14 @@ spec:
     command:
     - /agent
     env:
+    - name: CHROMA_VOLUME
+      value: default/team-1
+    - name: CHROMA_MEMORY_LIMIT
+      valueFrom:
+        resourceFieldRef:
+          containerName: chroma
+          divisor: "1"
+          resource: limits.memory
     - name: POD_UID
       valueFrom:
         fieldRef:
@@ -701,6 +710,14 @@ spec:
     command:
     - /agent
     env:
+    - name: CHROMA_VOLUME
+      value: default/team-1
+    - name: CHROMA_MEMORY_LIMIT
+      valueFrom:
+        resourceFieldRef:
+          containerName: chroma
+          divisor: "1"
+          resource: limits.memory
     - name: CHROMA_NEEDS_DATA
       valueFrom:
         fieldRef:

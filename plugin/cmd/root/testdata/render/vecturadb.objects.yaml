@@ -118,7 +118,8 @@ metadata:
       port: 8000
       stdout_tracing: true
     chroma.chromadotnet.org/data-before: '{"dataRecord":"cc623a9b-0000-4000-8000-00000000000b/0","dataSchema":1}'
-    chroma.chromadotnet.org/user-hash: a015085899b946e6
+    chroma.chromadotnet.org/user-hash: 1c920e08c6228f62
+    chroma.chromadotnet.org/wanted-agent: ghcr.io/function-chroma/function-chroma:v0.1.0
     chroma.chromadotnet.org/wanted-image: ghcr.io/vecturadb/vecturadb:1.0.0-preview.3
     chroma.chromadotnet.org/wanted-product: vecturadb
     crossplane.io/composition-resource-name: pod
@@ -158,6 +159,9 @@ spec:
         port: http
       periodSeconds: 5
       timeoutSeconds: 5
+    resources:
+      limits:
+        memory: 2Gi
     securityContext:
       allowPrivilegeEscalation: false
       capabilities:
@@ -187,6 +191,15 @@ spec:
     - --folder=/data
     command:
     - /agent
+    env:
+    - name: CHROMA_VOLUME
+      value: default/vectura-1
+    - name: CHROMA_MEMORY_LIMIT
+      valueFrom:
+        resourceFieldRef:
+          containerName: chroma
+          divisor: "1"
+          resource: limits.memory
     image: ghcr.io/function-chroma/function-chroma:v0.1.0
     imagePullPolicy: IfNotPresent
     name: watch
@@ -224,8 +237,20 @@ spec:
     - --version=vecturadb=1.0.0-preview.3
     command:
     - /agent
+    env:
+    - name: CHROMA_VOLUME
+      value: default/vectura-1
+    - name: CHROMA_MEMORY_LIMIT
+      valueFrom:
+        resourceFieldRef:
+          containerName: chroma
+          divisor: "1"
+          resource: limits.memory
     image: ghcr.io/function-chroma/function-chroma:v0.1.0
     name: prepare
+    resources:
+      limits:
+        memory: 2Gi
     securityContext:
       allowPrivilegeEscalation: false
       capabilities:
