@@ -17,3 +17,5 @@ spec:
   compositionUpdatePolicy: Automatic
   storage:
     size: 10Gi
+  resources:
+    limits: {memory: 2Gi}

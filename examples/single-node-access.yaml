@@ -8,6 +8,8 @@ metadata:
 spec:
   storage:
     size: 10Gi
+  resources:
+    limits: {memory: 2Gi}
   access:
     tokensSecret: {name: demo-tokens}
     # tlsSecret: {name: demo-tls} # of type kubernetes.io/tls, for example from cert-manager

@@ -7,6 +7,8 @@ metadata:
 spec:
   storage:
     size: 10Gi
+  resources:
+    limits: {memory: 2Gi}
   gateway:
     replicas: 2
     holdTimeout: 60s # after that, a client gets 503

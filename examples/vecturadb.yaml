@@ -8,3 +8,5 @@ spec:
   image: ghcr.io/vecturadb/vecturadb:1.0.0-preview.3
   storage:
     size: 10Gi
+  resources:
+    limits: {memory: 2Gi}

@@ -63,6 +63,8 @@ func checks() map[stage][]check {
 		acceptedComposite: {
 			{finding.NameConflict, conflicts},
 			{finding.DependsOnOneNode, fragileComponents},
+			{finding.NoMemoryLimit, unlimitedMemory},
+			{finding.CeilingTooLow, lowCeilings},
 			{finding.DataFormatUnknown, unprotectedImage},
 			{finding.ChangeNotCompared, riskyChange},
 			{finding.UnusableValue, unusableValdValues},

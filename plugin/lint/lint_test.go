@@ -15,6 +15,9 @@ func chromaWith(spec string) string {
 	if !strings.Contains(spec, "storage:") {
 		spec += ", storage: {size: 1Gi}"
 	}
+	if !strings.Contains(spec, "resources:") && !strings.Contains(spec, "distributed") {
+		spec += ", resources: {limits: {memory: 1Gi}}"
+	}
 	return "apiVersion: chroma.chromadotnet.org/v1alpha1\nkind: Chroma\nmetadata: {name: demo}\nspec: {" + spec + "}\n"
 }
 

@@ -13,5 +13,8 @@ spec:
   image: docker.io/chromadb/chroma:1.5.9
   storage:
     size: 1Gi
+  resources:
+    requests: {memory: 256Mi}
+    limits: {memory: 1Gi}
   access:
     tokensSecret: {name: demo-tokens}

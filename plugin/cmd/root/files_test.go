@@ -20,6 +20,8 @@ func TestFilesOfUsers(t *testing.T) {
 		folder = "testdata/files/"
 		quotes = ". Put the value in quotes."
 		fine   = "No problems found."
+		// unlimited is the only finding about the recorded Chromas.
+		unlimited = "Chroma default/demo: NoMemoryLimit"
 	)
 	read := func(name string) string {
 		text, err := os.ReadFile(folder + name)
@@ -28,7 +30,7 @@ func TestFilesOfUsers(t *testing.T) {
 		}
 		return string(text)
 	}
-	const plain = head + "spec: {storage: {size: 1Gi}}\n"
+	const plain = head + "spec: {storage: {size: 1Gi}, " + memoryLimit + "}\n"
 	distributed := read("distributed-with-resources.yaml")
 	// kubectl get prints a Chroma and its objects without managed fields.
 	exported := regexp.MustCompile(`(?m)^  managedFields:\n(  [- ] .*\n)+`).ReplaceAllString(read("../3e111a46/ready.yaml"), "")
@@ -40,7 +42,7 @@ func TestFilesOfUsers(t *testing.T) {
 		{command: "lint -f utf16-two.yaml", code: exit.Refused, want: []string{"Chroma default/two: InvalidObject: spec.storage.size", "10GB"}},
 		{command: "lint -f utf16.yaml", want: []string{fine}},
 		{command: "lint -f utf16.json", want: []string{fine}},
-		{command: "lint -f get-with-status.yaml", want: []string{fine}},
+		{command: "lint -f get-with-status.yaml", want: []string{unlimited}},
 		{command: "lint -f hook-generatename.yaml", want: []string{fine}},
 		{command: "lint -f label-number.yaml -f namespace-number.yaml -f name-number.yaml -f annotation-true.yaml", code: exit.Refused, want: []string{
 			"metadata.labels[version]: must be a string, but YAML reads the value as a number" + quotes,
@@ -59,8 +61,8 @@ func TestFilesOfUsers(t *testing.T) {
 		{command: "lint -f -", stdin: plain + "---\napiVersion: v1\nkind: Secret\nmetadata: {name: a, namespace: b}\nstringData: {pin: 4711}\n", code: exit.Refused, want: []string{"Secret b/a: InvalidObject: .stringData.pin: expected string" + quotes}},
 		{command: "lint -f - -f ../render/inputs/composition-other.yaml", stdin: plain, want: []string{fine}},
 		{command: "lint -f - -f ../render/inputs/pvc.yaml", stdin: head + "spec: {image: 'docker.io/chromadb/chroma:1.5.8', storage: {size: 10Gi}}\n", code: exit.Refused, want: []string{"Downgrade"}},
-		{command: "lint -f ../3e111a46/ready.yaml", want: []string{fine}},
-		{command: "lint -f -", stdin: exported, want: []string{fine}},
+		{command: "lint -f ../3e111a46/ready.yaml", want: []string{unlimited}},
+		{command: "lint -f -", stdin: exported, want: []string{unlimited}},
 		{command: "lint -f -", stdin: plain + "---\napiVersion: v1\nkind: Pod\nmetadata: {name: a}\nspec:\n---\napiVersion: v1\nkind: PersistentVolumeClaim\nmetadata: {name: demo-1}\nspec:\n", code: exit.Refused, want: []string{"spec.resources.requests.storage"}},
 		{command: "render -f namespace-number.yaml", code: exit.Refused, want: []string{"metadata.namespace: must be a string"}},
 		{command: "render -f get-with-status.yaml -o name", want: []string{"pod/demo-1"}},
@@ -84,7 +86,8 @@ func TestFilesOfUsers(t *testing.T) {
 			}
 			got := fixture.Run(t, nil, tc.stdin, args...)
 			for _, want := range tc.want {
-				if got.Code != tc.code || !strings.Contains(got.Out+got.Err, want) {
+				hasMore := want == unlimited && strings.Count(got.Out+got.Err, "\n") > 1
+				if got.Code != tc.code || !strings.Contains(got.Out+got.Err, want) || hasMore {
 					t.Errorf("want exit code %d and %q, got:\n%s", tc.code, want, got)
 				}
 			}

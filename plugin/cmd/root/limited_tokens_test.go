@@ -109,7 +109,7 @@ func TestLintWarnsOfTokensWithoutAccess(t *testing.T) {
 		"name: demo-tokens":                           "No problems found",
 		"generateName: demo-":                         "No problems found",
 	} {
-		file := head + "spec: {storage: {size: 1Gi}}\n---\napiVersion: v1\nkind: Secret\nmetadata: {" + metadata + "}\nstringData: {app: s3cret}\n"
+		file := head + "spec: {storage: {size: 1Gi}, " + memoryLimit + "}\n---\napiVersion: v1\nkind: Secret\nmetadata: {" + metadata + "}\nstringData: {app: s3cret}\n"
 		if got := fixture.Run(t, nil, file, "lint", "-f", "-"); got.Code != exit.Fine || !strings.Contains(got.Shown, want) {
 			t.Errorf("%s: want %q, got:\n%s", metadata, want, got)
 		}
@@ -118,7 +118,7 @@ func TestLintWarnsOfTokensWithoutAccess(t *testing.T) {
 
 func TestLintChecksLimitedTokens(t *testing.T) {
 	skip.Below(t, level.Merge)
-	const protected = "spec: {storage: {size: 1Gi}, access: {tokensSecret: {name: demo-tokens}%s}}\n---\napiVersion: v1\nkind: Secret\nmetadata: {name: %s}\n%s\n"
+	const protected = "spec: {storage: {size: 1Gi}, " + memoryLimit + ", access: {tokensSecret: {name: demo-tokens}%s}}\n---\napiVersion: v1\nkind: Secret\nmetadata: {name: %s}\n%s\n"
 	cases := map[string]struct {
 		access, secret, data string
 		code                 exit.Code

@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/internal/finding"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
 	"github.com/function-chroma/function-chroma/test/support/level"
@@ -39,6 +40,9 @@ func wantFindings(t *testing.T, code exit.Code, cases [][2]string) {
 		specs["Chroma default/"+name], want[tc[0]], got[tc[0]] = tc[0], tc[1], ""
 	}
 	for _, item := range lintItems(t, file.String(), code) {
+		if item.Reason == string(finding.NoMemoryLimit) { // Some cases cannot have a limit. Package lint tests this warning.
+			continue
+		}
 		spec, text := specs[item.Object], item.Field+": "+item.Message
 		if want[spec] != "" && strings.Contains(text, want[spec]) {
 			text = want[spec]

@@ -32,7 +32,7 @@ func TestLint(t *testing.T) {
 		want   []string
 		not    string
 	}{
-		"Fine":            {reason: "Nothing is wrong.", file: head + "spec: {storage: {size: 1Gi}}\n", want: []string{"No problems found"}},
+		"Fine":            {reason: "Nothing is wrong.", file: head + "spec: {" + memoryLimit + ", storage: {size: 1Gi}}\n", want: []string{"No problems found"}},
 		"Rule":            {reason: "A rule of the API is told with field and way out.", file: head + "spec: {image: 'docker.io/chromadb/chroma:latest', storage: {size: 1Gi}}\n", code: exit.Refused, want: []string{"error: standard input:4: Chroma default/demo: InvalidObject: spec.image", "1.5.9"}},
 		"Unknown":         {reason: "An unknown field is an error.", file: head + "spec: {storag: {size: 1Gi}}\n", code: exit.Refused, want: []string{"spec.storag: unknown field. Did you mean storage?"}},
 		"Function":        {reason: "What only the function knows is an error with its reason.", file: head + "spec: {image: 'example.org/chroma:1.5.9', storage: {size: 1Gi}}\n", code: exit.Refused, want: []string{"ImageNotAllowed"}},
@@ -48,9 +48,9 @@ func TestLint(t *testing.T) {
 		"Affinity":        {reason: "The API server would refuse the Pod.", file: head + "spec: {storage: {size: 1Gi}, affinity: {podAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: ''}]}}}\n", code: exit.Refused, want: []string{"InvalidSpec", "topologyKey"}},
 		"BackupResources": {reason: "The API server would refuse the CronJob.", file: head + "spec: {storage: {size: 1Gi}, backup: {schedule: '@daily', repositorySecret: {name: a}, resources: {limits: {disk: 1Gi}}}}\n", code: exit.Refused, want: []string{"spec.backup.resources.limits[disk]", "ephemeral-storage"}},
 		"SmallGateway":    {reason: "Held requests would fail.", file: head + "spec: {storage: {size: 1Gi}, gateway: {resources: {limits: {memory: 256M}}}}\n", want: []string{"warning: ", "limits[memory]", "at least 256Mi"}},
-		"LargeGateway":    {reason: "The default is enough.", file: head + "spec: {storage: {size: 1Gi}, gateway: {resources: {limits: {memory: 256Mi}}}}\n", want: []string{"No problems found"}},
+		"LargeGateway":    {reason: "The default is enough.", file: head + "spec: {" + memoryLimit + ", storage: {size: 1Gi}, gateway: {resources: {limits: {memory: 256Mi}}}}\n", want: []string{"No problems found"}},
 		"LongAnnotation":  {reason: "The API server would refuse the PVC.", file: head + "spec: {storage: {size: 1Gi, metadata: {annotations: {a: " + strings.Repeat("a", 256<<10) + "}}}}\n", code: exit.Refused, want: []string{"spec.storage.metadata.annotations", "Too long"}},
-		"Accounts":        {reason: "The ServiceAccounts can be in other files.", file: head + "spec: {storage: {size: 1Gi}, serviceAccountName: a, backup: {schedule: '@daily', repositorySecret: {name: a}, serviceAccountName: b}}\n", want: []string{"No problems found"}},
+		"Accounts":        {reason: "The ServiceAccounts can be in other files.", file: head + "spec: {" + memoryLimit + ", storage: {size: 1Gi}, serviceAccountName: a, backup: {schedule: '@daily', repositorySecret: {name: a}, serviceAccountName: b}}\n", want: []string{"No problems found"}},
 		"JSON":            {reason: "Programs get a versioned document.", file: head + "spec: {storage: {size: 0}}\n", args: []string{"-o", "json"}, code: exit.Refused, want: []string{`"kind": "LintResult"`}},
 		"NoFile":          {reason: "A file is needed.", args: []string{}, code: exit.Usage, want: []string{"takes files or folders"}},
 		"NothingToDo":     {reason: "A file without our kinds is a usage error.", file: "apiVersion: v1\nkind: Secret\nmetadata: {name: x}\n", code: exit.Usage, want: []string{"contain no Chroma"}},
@@ -85,7 +85,7 @@ func TestExamplesAreValid(t *testing.T) {
 		// The next test has the Valds that need a Composition.
 		isModel := strings.HasSuffix(example, "vald-single.yaml") || strings.HasSuffix(example, "vald-overlay.yaml")
 		warned := isModel && strings.Contains(got.Out, "warning")
-		if got.Code != exit.Fine || warned {
+		if got.Code != exit.Fine || warned || strings.Contains(got.Out, "NoMemoryLimit") {
 			t.Errorf("%s: %s", example, got)
 		}
 	}

@@ -38,7 +38,13 @@ func (r fileTree) write(t *testing.T) string {
 	return folder
 }
 
+// memoryLimit is the field without which lint warns.
+const memoryLimit = "resources: {limits: {memory: 1Gi}}"
+
 func chromaNamed(name, fields string) string {
+	if !strings.Contains(fields, "resources:") {
+		fields = memoryLimit + ", " + fields
+	}
 	return "---\n" + strings.Replace(head, "demo", name, 1) + "spec: {storage: {size: 1Gi}, " + fields + "}\n"
 }
 
@@ -62,6 +68,7 @@ func TestLintRepository(t *testing.T) {
 			"objectStorage: {s3: {endpoint: 'http://10.0.0.1', credentialsSecret: {name: b}}}, " + onTwoNodes + "}}\n"
 	)
 	demo, service := chromaNamed("demo", ""), coreObject("Service", "demo-rw", "spec: {ports: [{port: 80}]}")
+	unlimited := chromaNamed("demo", "resources: {}")
 	quota := func(hard string) string { return coreObject("ResourceQuota", "q", "spec: {hard: {"+hard+"}}") }
 	strict := `images: {allowed: ["example.org/*"], default: "example.org/chromadb/chroma:1.5.9"}`
 	compositions := compositionNamed("strict", chromas, "Chroma", strict) + compositionNamed("loose", chromas, "Chroma", "")
@@ -111,11 +118,14 @@ func TestLintRepository(t *testing.T) {
 			files: fileTree{"a.yaml": strings.Replace(head, "demo", "a, namespace: a", 1) + spread + "---\n" + head + spread + coreObject("Service", "sysdb", "spec: {ports: [{port: 80}]}")},
 			code:  exit.Refused, want: []string{"error: default/demo: NameConflict: Service sysdb"},
 		},
-		"TwoClusters":      {files: fileTree{"test/a.yaml": demo + vald, "live/a.yaml": demo + vald}},
-		"QuotaForOne":      {files: fileTree{"a.yaml": demo + chromaNamed("b", "") + chromaNamed("c", "hibernate: true") + quota("pods: 1")}, code: exit.Refused, want: []string{"error: default/b: PodRefused"}},
-		"QuotaInOtherFile": {files: fileTree{"a.yaml": demo, "b.yaml": quota("limits.memory: 1Gi")}, want: []string{"warning: must specify limits.memory"}},
+		"TwoClusters": {files: fileTree{"test/a.yaml": demo + vald, "live/a.yaml": demo + vald}},
+		"QuotaForOne": {files: fileTree{"a.yaml": demo + chromaNamed("b", "") + chromaNamed("c", "hibernate: true") + quota("pods: 1")}, code: exit.Refused, want: []string{"error: default/b: PodRefused"}},
+		"QuotaInOtherFile": {
+			files: fileTree{"a.yaml": unlimited, "b.yaml": quota("limits.memory: 1Gi")},
+			want:  []string{"warning: must specify limits.memory", "warning: NoMemoryLimit"},
+		},
 		"QuotaWithDefaults": {files: fileTree{
-			"a.yaml": demo + quota("limits.memory: 1Gi"), "b.yaml": coreObject("LimitRange", "a", "spec: {limits: [{type: Container, default: {memory: 1Gi}}]}"),
+			"a.yaml": unlimited + quota("limits.memory: 1Gi"), "b.yaml": coreObject("LimitRange", "a", "spec: {limits: [{type: Container, default: {memory: 1Gi}}]}"),
 		}},
 		"StorageQuota": {files: fileTree{"a.yaml": demo + chromaNamed("b", "") + quota("requests.storage: 1Gi")}, want: []string{"warning: default/b: QuotaTooSmall: spec.storage: ResourceQuota q"}},
 
