@@ -42,12 +42,15 @@ a mirror only gets a warning, because the settings of your installation can allo
 With --vectors and --dimension, the command estimates the memory and the size of the volume. Otherwise the Chroma gets 2Gi of
 memory and a volume of 10Gi. Add --collections if you have more than a few: each one needs memory, however small it is.
 
+The volume and the memory grow with the data, up to --max-size and --max-memory. With the value none, a size stays fixed.
+
 Without --tokens, everyone who can reach the Service can read and delete the data. With it, the server starts when you have
 created the first token.
 
 --backup-secret sets spec.backup.restoreOnCreate, so the same manifest brings the data back after a disaster. It also
-sets spec.backup.continuous, which saves new writes every 10 seconds. If kubectl apply does not know one of these
-fields, upgrade function-chroma or remove the line.`,
+sets spec.backup.continuous, which saves new writes every 10 seconds.
+
+If kubectl apply does not know a field of the manifest, upgrade function-chroma or remove the line.`,
 		Example: `  # A manifest for a million vectors
   kubectl chroma create demo --vectors 1000000 --dimension 768 > demo.yaml
 
@@ -68,6 +71,8 @@ fields, upgrade function-chroma or remove the line.`,
 	flags.BoolVar(&o.apply, "apply", false, "create the Chroma instead of printing it")
 	flags.StringVar(&w.size, "size", "", "`size` of the volume, like 10Gi")
 	flags.StringVar(&w.memory, "memory", "", "`size` of the server's memory, like 4Gi")
+	flags.StringVar(&w.maxSize, "max-size", "", "`size` to which the volume may grow, or none; without it, ten times its size")
+	flags.StringVar(&w.maxMemory, "max-memory", "", "`size` to which the memory may grow, or none; without it, four times the memory")
 	flags.StringVar(&w.image, "image", "", "`image` of the server, or a version of the official one; without it, the default of the installation")
 	flags.BoolVar(&w.tokens, "tokens", false, "admit only clients with a token in the Secret NAME-tokens")
 	flags.StringVar(&w.tlsSecret, "tls-secret", "", "`name` of a Secret with a certificate; needs --tokens")
@@ -178,10 +183,17 @@ func (o *options) decide(ctx context.Context) (change.Action, error) {
 
 // create the Chroma. The API server drops a field that an older definition lacks.
 func (o *options) create(ctx context.Context, object *unstructured.Unstructured) error {
-	if err := o.Create(ctx, object); err != nil || o.Dry() || o.wish.backupSecret == "" {
+	if err := o.Create(ctx, object); err != nil || o.Dry() {
 		return err
 	}
 	stored, _ := o.Cluster.Find(ctx, cluster.Chroma(), object.GetNamespace(), object.GetName()) // It is only for advice.
+	for _, field := range []string{"spec.storage.maxSize", "spec.maxMemory"} {
+		path := strings.Split(field, ".")
+		if stored != nil && live.Text(object, path...) != "" && live.Text(stored, path...) == "" {
+			fmt.Fprintf(o.Streams.ErrOut, "Warning: the installed definition lacks %s, so this size does not grow. "+
+				"Set the field after an upgrade: kubectl chroma install --apply\n", field)
+		}
+	}
 	spec := live.BackupsOf(stored).Spec
 	if spec != nil && !spec.RestoreOnCreate {
 		fmt.Fprintln(o.Streams.ErrOut, "Warning: the installed definition lacks spec.backup.restoreOnCreate, "+

@@ -51,5 +51,6 @@ func flagOf(field string) string {
 	return map[string]string{
 		"metadata.name": "NAME", "metadata.namespace": "--namespace", "spec.image": "--image", "spec.storage.size": "--size",
 		"spec.resources.limits": "--memory", "spec.resources.requests": "--memory", "spec.backup.schedule": "--schedule",
+		"spec.storage.maxSize": "--max-size", "spec.maxMemory": "--max-memory",
 	}[name]
 }

@@ -10,12 +10,14 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/function-chroma/function-chroma/internal/cluster"
+	"github.com/function-chroma/function-chroma/internal/quantity"
 	"github.com/function-chroma/function-chroma/plugin/change"
 )
 
 // A wish is what the flags say about a new Chroma.
 type wish struct {
 	name, size, memory, image         string
+	maxSize, maxMemory                string
 	tlsSecret, backupSecret, schedule string
 	tokens, gateway                   bool
 	data                              data
@@ -29,15 +31,43 @@ func (w wish) sizes() (size, memory string) {
 	return cmp.Or(w.size, "10Gi"), cmp.Or(w.memory, "2Gi")
 }
 
+// By default, the volume and the memory may grow to these multiples.
+const growthOfSize, growthOfMemory = 10, 4
+
+// noCeiling is the value of a flag that omits its ceiling.
+const noCeiling = "none"
+
+// ceiling of a size, from its flag or as a multiple. Empty: there is none.
+func ceiling(flag, size string, factor int64) string {
+	if flag == noCeiling {
+		return ""
+	}
+	if flag != "" {
+		return flag
+	}
+	parsed, err := quantity.Parse(size)
+	if err != nil || parsed.Sign() <= 0 || !parsed.Mul(factor) {
+		return "" // lint reports the size.
+	}
+	return parsed.String()
+}
+
 func (w wish) tokensSecret() string { return w.name + "-tokens" }
 
 // manifest of the Chroma. The namespace can be empty.
 func (w wish) manifest(namespace string) *unstructured.Unstructured {
 	type fields = map[string]any
 	size, memory := w.sizes()
+	storage := fields{"size": size}
 	spec := fields{
-		"storage":   fields{"size": size},
+		"storage":   storage,
 		"resources": fields{"requests": fields{"cpu": "250m", "memory": memory}, "limits": fields{"memory": memory}},
+	}
+	if most := ceiling(w.maxSize, size, growthOfSize); most != "" {
+		storage["maxSize"] = most
+	}
+	if most := ceiling(w.maxMemory, memory, growthOfMemory); most != "" {
+		spec["maxMemory"] = most
 	}
 	if w.image != "" {
 		spec["image"] = change.ImageLike(w.image)

@@ -18,6 +18,7 @@ const team = "--tokens --tls-secret team-tls --backup-secret team-backup --gatew
 func TestCreatedManifestPassesLint(t *testing.T) {
 	for name, flags := range map[string]string{
 		"Plain": "", "Team": team + " --schedule @daily --image 1.5.0 -n apps", "Sized": "--size 50Gi --memory 8Gi",
+		"Ceilings": "--max-size 1Ti --max-memory 3Gi", "Fixed": "--max-size none --max-memory none",
 		"Collections": "--vectors 750 --dimension 384 --collections 150",
 		"Tiny":        "--vectors 1 --dimension 2", "Million": "--vectors 1000000 --dimension 768 --document-bytes 4000",
 	} {
@@ -37,6 +38,7 @@ func TestCreateRefusesFlags(t *testing.T) {
 		"Team": "NAME: ", "1st": "begin with a letter", strings.Repeat("a", 61): "at most 60", "a -n A_B": "--namespace",
 		"a --image example.com/a:latest": "exact version", "a --image 0.6.3": "only Chroma 1.x", "a --size 0": "--size",
 		"a --memory much": "--memory", "a --image u:SECRET@@x": "--image",
+		"a --max-size much": "--max-size", "a --max-memory 0": "--max-memory",
 		"a --tls-secret tls": "needs --tokens", "a --tokens --tls-secret=": "is empty", "a --backup-secret KEY=SECRET": "not the name of a Secret",
 		"a --schedule @daily": "needs --backup-secret", "a --backup-secret b --schedule nightly": "--schedule", "a --backup-secret b --schedule TZ=UTC": "--schedule",
 		"a --vectors 5": "dimension", "a --vectors 0 --dimension 2": "--vectors is 0", "a --vectors 5 --dimension -1": "--dimension is -1",
@@ -109,12 +111,13 @@ func TestCreateApplies(t *testing.T) {
 
 func TestCreateWarnsOfOlderDefinition(t *testing.T) {
 	for field, want := range map[string]string{
-		"restoreOnCreate": "this Chroma restores no backup", "continuous": "only scheduled backups",
+		"backup: {restoreOnCreate: null}": "this Chroma restores no backup", "backup: {continuous: null}": "only scheduled backups",
+		"storage: {maxSize: null}": "lacks spec.storage.maxSize", "maxMemory: null": "lacks spec.maxMemory",
 	} {
 		server := fixture.Serve(t, fixture.Load(t, "ready")...)
 		server.Fault = func(http.ResponseWriter, *http.Request) bool {
 			if server.Has("Chroma", "team") { // The API server prunes an unknown field.
-				set("Chroma", "team", `{spec: {backup: {`+field+`: null}}}`)(server)
+				set("Chroma", "team", `{spec: {`+field+`}}`)(server)
 			}
 			return false
 		}
