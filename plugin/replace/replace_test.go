@@ -120,6 +120,38 @@ func TestPodWithoutLastStepIsBackedUp(t *testing.T) {
 	}
 }
 
+func TestTargetCountsGrowth(t *testing.T) {
+	for name, tc := range map[string]struct {
+		grown, ceiling string
+		want           string
+	}{
+		"Grown": {grown: "8Ki", ceiling: "16Ki"},
+		"WillGrow": {ceiling: "16Ki", want: "Warning: the backup has 4.0 KiB, and the new volume starts with 1Ki. " +
+			"It may have to grow, so its StorageClass must allow expansion."},
+		"Tight": {ceiling: "5Ki", want: "Warning: the backup has 4.0 KiB, and spec.storage.maxSize is 5Ki. The indexes may not fit."},
+		"AboveCeiling": {ceiling: "2Ki", want: "the backup has 4.0 KiB, and spec.storage.maxSize is 2Ki. " +
+			"Raise spec.storage.maxSize first, with room for the indexes"},
+		"CeilingRemoved": {grown: "8Ki"},
+		"AboveGrownSize": {grown: "2Ki", want: "the backup has 4.0 KiB, and the size of the volume is 2Ki. " +
+			"Raise spec.storage.size first, with room for the indexes"},
+	} {
+		texts, err := TargetOf(viewAfter(func(s *scene) {
+			if tc.grown != "" {
+				s.Status.Sizes = &chroma.Sizes{Storage: new(resource.MustParse(tc.grown))}
+			}
+			if tc.ceiling != "" {
+				s.Spec.Storage.MaxSize = new(resource.MustParse(tc.ceiling))
+			}
+		})).Check(chroma.BackupStatus{Size: 4096, Method: chroma.BackupThroughAPI})
+		if err != nil {
+			texts = []string{err.Error()}
+		}
+		if diff := cmp.Diff(tc.want, strings.Join(texts, " ")); diff != "" {
+			t.Errorf("%s: -want, +got:\n%s", name, diff)
+		}
+	}
+}
+
 func TestTargetChecksBackup(t *testing.T) {
 	const of = "docker.io/chromadb/chroma:"
 	for name, tc := range map[string]struct {

@@ -7,7 +7,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
@@ -21,7 +20,10 @@ import (
 
 // A Target is the volume and the server that the spec asks for.
 type Target struct {
-	Size    resource.Quantity
+	// Size of the new PVC, which can grow to Largest.
+	Size, Largest resource.Quantity
+	// Field of the spec that sets Largest. Empty: the volume has outgrown the spec.
+	Field   string
 	Image   string
 	Product chroma.Product
 	// Blocked is the condition UpgradeBlocked.
@@ -34,18 +36,29 @@ type Target struct {
 func TargetOf(v *live.View) Target {
 	spec, blocked := v.Chroma.Spec, live.ConditionOf(v.Reported(), string(finding.UpgradeBlocked))
 	with, _ := settings.Parse(v.Input(), settings.Environment{}) // Without them, Check has a note.
+	size, largest := live.VolumeSizes(v.Chroma)
 	return Target{
-		Size: ptr.Deref(spec.Storage.Size, resource.Quantity{}), Product: spec.Product,
+		Size: size, Largest: largest, Field: fieldOf(spec.Storage, largest), Product: spec.Product,
 		Image:      cmp.Or(spec.Image, v.Chroma.Status.DefaultImage),
 		Blocked:    metav1.Condition{Reason: blocked.Reason, Message: blocked.Message},
 		Allowances: v.Object.GetAnnotations(), Repositories: with.Images.Allowed,
 	}
 }
 
+func fieldOf(spec *chroma.Storage, size resource.Quantity) string {
+	switch {
+	case spec.MaxSize != nil && size.Equal(*spec.MaxSize):
+		return "spec.storage.maxSize"
+	case spec.Size == nil || size.Equal(*spec.Size):
+		return "spec.storage.size"
+	}
+	return ""
+}
+
 // Check refuses a full backup on which no server would start. The warnings are sentences.
 func (t Target) Check(full chroma.BackupStatus) (warnings []string, err error) {
-	sizes := fmt.Sprintf("the backup has %s, and spec.storage.size is %s",
-		words.Size(full.Size), &t.Size)
+	sizes := fmt.Sprintf("the backup has %s, and %s is %s",
+		words.Size(full.Size), cmp.Or(t.Field, "the size of the volume"), &t.Largest)
 	unusable := []finding.Reason{
 		finding.InvalidSpec, finding.ImageInvalid, finding.ImageNotAllowed, finding.ImageWithoutVersion,
 		finding.VersionNotSupported, finding.UnknownProduct, finding.ProductMismatch, finding.PodRefused,
@@ -53,10 +66,13 @@ func (t Target) Check(full chroma.BackupStatus) (warnings []string, err error) {
 	switch {
 	case slices.Contains(unusable, finding.Reason(t.Blocked.Reason)):
 		return nil, fmt.Errorf("no new server can start with this spec. %s", t.Blocked.Message)
-	case full.Size > t.Size.Value():
-		return nil, fmt.Errorf("%s. Raise that field first, with room for the indexes", sizes)
-	case full.Size > t.Size.Value()/2:
+	case full.Size > t.Largest.Value():
+		return nil, fmt.Errorf("%s. Raise %s first, with room for the indexes", sizes, cmp.Or(t.Field, "spec.storage.size"))
+	case full.Size > t.Largest.Value()/2:
 		warnings = append(warnings, "Warning: "+sizes+". The indexes may not fit.")
+	case full.Size > t.Size.Value()/2:
+		warnings = append(warnings, fmt.Sprintf("Warning: the backup has %s, and the new volume starts with %s. "+
+			"It may have to grow, so its StorageClass must allow expansion.", words.Size(full.Size), &t.Size))
 	}
 	if full.Method == chroma.BackupThroughAPI { // Records have no data format.
 		return warnings, nil

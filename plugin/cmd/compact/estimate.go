@@ -59,8 +59,11 @@ func whyNotCompact(v *live.View, volume report.Volume) error {
 // enlarge says how the volume gets this much free space.
 func enlarge(v *live.View, volume report.Volume, needed int64) string {
 	const gibibyte = 1 << 30
-	now := volume.Size
-	for _, text := range []string{live.Text(v.Object, "spec", "storage", "size"), live.Text(v.PVC, "status", "capacity", "storage")} {
+	present, _ := live.VolumeSizes(v.Chroma)
+	now := max(volume.Size, present.Value())
+	for _, text := range []string{
+		live.Text(v.PVC, "spec", "resources", "requests", "storage"), live.Text(v.PVC, "status", "capacity", "storage"),
+	} {
 		if quantity, err := resource.ParseQuantity(text); err == nil {
 			now = max(now, quantity.Value())
 		}

@@ -62,6 +62,16 @@ func singleNodeLike(original *unstructured.Unstructured) map[string]any {
 		if spec = *reconcile.Convert[map[string]any](nodes); protected {
 			spec["access"] = access
 		}
+		return spec
+	}
+	// The status stays behind, so the spec of the copy gets the sizes that the data needs.
+	if typed := reconcile.Convert[chroma.Chroma](original.Object); typed.Status.Sizes != nil {
+		if size, _ := live.VolumeSizes(typed); !size.IsZero() {
+			_ = unstructured.SetNestedField(spec, size.String(), "storage", "size") // storage is a map.
+		}
+		if resources := live.GrownResources(typed); resources != typed.Spec.Resources {
+			spec["resources"] = *reconcile.Convert[map[string]any](resources)
+		}
 	}
 	return spec
 }

@@ -204,8 +204,9 @@ func (c *comeback) bind(ctx context.Context) error {
 func (c *comeback) newPVC() *unstructured.Unstructured {
 	v, pv := c.view, reconcile.Convert[corev1.PersistentVolume](c.pv.Object).Spec
 	size, metadata := pv.Capacity.Storage(), v.Chroma.Spec.Storage.Metadata.OrEmpty()
-	if wanted := v.Chroma.Spec.Storage.Size; wanted != nil && wanted.Cmp(*size) < 0 {
-		size = wanted
+	// A volume that has grown keeps its size, because the status takes the present size from this request.
+	if _, largest := live.VolumeSizes(v.Chroma); !largest.IsZero() && largest.Cmp(*size) < 0 {
+		size = &largest
 	}
 	spec := applycorev1.PersistentVolumeClaimSpec().
 		WithVolumeName(c.retained).WithStorageClassName(pv.StorageClassName).WithAccessModes(pv.AccessModes...).
