@@ -56,9 +56,41 @@ spec:
             summary: "Chroma {{ $labels.namespace }}/{{ $labels.chroma }} fails writes, or may have a torn index"
             description: "See the fix: kubectl chroma explain {{ $labels.chroma }} -n {{ $labels.namespace }}"
             runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromaserverstalled
+        - alert: ChromaVolumeFull
+          # A fast import can fill a volume just before it grows.
+          expr: |
+            count by (namespace, chroma) (kube_chroma_status_condition{type="CapacityAvailable", status="False", reason="VolumeFull"})
+          for: 2m
+          labels: {severity: critical}
+          annotations:
+            summary: "The volume of Chroma {{ $labels.namespace }}/{{ $labels.chroma }} is full, so additions fail"
+            description: "See the size that would do: kubectl chroma explain {{ $labels.chroma }} -n {{ $labels.namespace }}"
+            runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromavolumefull
+        - alert: ChromaCannotGrow
+          # One of these reasons can replace another, which must not start the 10 minutes again.
+          expr: |
+            count by (namespace, chroma) (
+              kube_chroma_status_condition{type="CapacityAvailable", status="False", reason=~"(Volume|Memory)(AtCeiling|CannotGrow)"}
+            )
+          for: 10m
+          labels: {severity: warning}
+          annotations:
+            summary: "Chroma {{ $labels.namespace }}/{{ $labels.chroma }} needs more space or memory, but cannot grow"
+            description: "See the size that would do: kubectl chroma explain {{ $labels.chroma }} -n {{ $labels.namespace }}"
+            runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromacannotgrow
+        - alert: ChromaOutOfMemory
+          # The reason stays for an hour after a kill, unless the limit is raised, as it is with spec.maxMemory.
+          expr: |
+            count by (namespace, chroma) (kube_chroma_status_condition{type="CapacityAvailable", status="False", reason="RecentlyKilled"})
+          for: 2m
+          labels: {severity: warning}
+          annotations:
+            summary: "Chroma {{ $labels.namespace }}/{{ $labels.chroma }} ran out of memory, and was killed"
+            description: "See the size that would do: kubectl chroma explain {{ $labels.chroma }} -n {{ $labels.namespace }}"
+            runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromaoutofmemory
         - alert: ChromaVolumeAlmostFull
           # Free pages count as free, but only for the database, so the file system has its own threshold. An agent that compacts the log lets
-          # the history fill 80 %, and gives up the log at 85 %. Older agents report neither free pages nor compaction.
+          # the history fill 80 %. Older agents report neither free pages nor compaction.
           expr: |
             1 - chroma_volume_free_bytes / chroma_volume_size_bytes > 0.9
               or 1 - (chroma_volume_free_bytes + chroma_database_free_bytes) / chroma_volume_size_bytes > 0.82
@@ -68,7 +100,7 @@ spec:
           labels: {severity: warning}
           annotations:
             summary: "The volume of Chroma {{ $labels.namespace }}/{{ $labels.chroma }} is {{ $value | humanizePercentage }} full"
-            description: "Raise spec.storage.size, or free space, which ends the history: kubectl chroma compact {{ $labels.chroma }} -n {{ $labels.namespace }}"
+            description: "Raise spec.storage.size or maxSize, or free space, which ends the history: kubectl chroma compact {{ $labels.chroma }} -n {{ $labels.namespace }}"
             runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromavolumealmostfull
         - alert: ChromaMemoryLimitTooLow
           # The server loads an index only at the first query, so its current memory says nothing. 100 MB are for itself and its requests.
@@ -77,11 +109,12 @@ spec:
               (chroma_index_memory_bytes + 100e6)
                 / on (namespace, pod) group_left max by (namespace, pod) (kube_pod_container_resource_limits{container="chroma", resource="memory"} > 0)
             ) > 0.8
+              unless on (namespace, chroma) kube_chroma_status_condition{type="CapacityAvailable", reason=~"MemoryGrowing|FreeingDeletedData"}
           for: 5m
           labels: {severity: warning}
           annotations:
             summary: "With all indexes, Chroma {{ $labels.namespace }}/{{ $labels.chroma }} needs {{ $value | humanizePercentage }} of its memory limit"
-            description: "Raise spec.resources.limits.memory: kubectl edit chroma {{ $labels.chroma }} -n {{ $labels.namespace }}"
+            description: "Raise spec.resources.limits.memory or spec.maxMemory: kubectl edit chroma {{ $labels.chroma }} -n {{ $labels.namespace }}"
             runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromamemorylimittoolow
         - alert: ChromaBackupOverdue
           # False now and 15 minutes ago, and never True in between. With "for", each new reason would start the 15 minutes again.

@@ -11,7 +11,7 @@ func TestMonitoringUsesSameFormula(t *testing.T) {
 	server := fmt.Sprintf(" + %de6", Memory(0, 0, 0)/1e6)
 	for _, tc := range []struct{ file, want string }{
 		{"alerts.yaml", "(chroma_index_memory_bytes" + server + ")"},
-		{"alerts.yaml", fmt.Sprintf("resource=\"memory\"} > 0) ) > %v for:", SafeShare)},
+		{"alerts.yaml", fmt.Sprintf("resource=\"memory\"} > 0) ) > %v unless", SafeShare)},
 		{"dashboard.json", "}" + server + `"`},
 	} {
 		text, err := os.ReadFile("../../examples/monitoring/" + tc.file)

@@ -21,6 +21,9 @@ func TestPanelsShowValues(t *testing.T) {
 		"chroma_volume_size_bytes" + older: 1000, "chroma_volume_free_bytes" + older: 500,
 		"chroma_info" + demo: 1, "chroma_info" + older: 1, "chroma_index_memory_bytes" + demo: 4e8, "chroma_history_start_timestamp_seconds" + demo: 20,
 
+		`chroma_client_requests_total{namespace="apps", chroma="demo", pod="demo", client="import", kind="write"}`: 7,
+		`chroma_client_requests_total{namespace="apps", chroma="demo", pod="demo", client="search", kind="read"}`:  9,
+
 		`kube_pod_container_resource_limits{namespace="apps", pod="demo", container="chroma", resource="memory"}`:  1e9,
 		`kube_pod_container_resource_limits{namespace="apps", pod="older", container="agent", resource="memory"}`:  64e6,
 		`kube_pod_container_resource_limits{namespace="apps", pod="other", container="chroma", resource="memory"}`: 2e9,
@@ -29,6 +32,8 @@ func TestPanelsShowValues(t *testing.T) {
 		"Used space of the volume":                            {{demo: 0.75, older: 0.5}, {demo: 0.25}},
 		"Free space in a week, if the data continues to grow": {{demo: 750, older: 500}},
 		"Memory with all indexes":                             {{demo: 5e8}, {demo: 1e9}},
+		"Writes by client":                                    {{`{namespace="apps", chroma="demo", client="import"}`: 0}},
+		"Reads by client":                                     {{`{namespace="apps", chroma="demo", client="search"}`: 0}},
 		"Length of the history":                               {{demo: 100}},
 	}
 
@@ -74,7 +79,7 @@ func panelQueries(t *testing.T) map[string][]string {
 	if err := json.Unmarshal([]byte(read(t, "../../examples/monitoring/dashboard.json")), &dashboard); err != nil {
 		t.Fatal(err)
 	}
-	queries, variables := map[string][]string{}, strings.NewReplacer("$namespace", ".*", "$chroma", ".*")
+	queries, variables := map[string][]string{}, strings.NewReplacer("$namespace", ".*", "$chroma", ".*", "$__rate_interval", "2m")
 	for _, panel := range dashboard.Panels {
 		for _, target := range panel.Targets {
 			queries[panel.Title] = append(queries[panel.Title], variables.Replace(target.Expr))

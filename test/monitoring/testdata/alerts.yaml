@@ -133,6 +133,81 @@ tests:
               summary: "Chroma apps/demo fails writes, or may have a torn index"
               description: "See the fix: kubectl chroma explain demo -n apps"
               runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromaserverstalled
+  - name: ChromaVolumeFull
+    interval: 1m
+    input_series:
+      - series: 'kube_chroma_status_condition{namespace="apps", chroma="demo", type="CapacityAvailable", status="False", reason="VolumeFull"}'
+        values: 0x20
+      - series: 'kube_chroma_status_condition{namespace="apps", chroma="grows", type="CapacityAvailable", status="False", reason="VolumeFull"}'
+        values: 0 stale
+      - series: 'kube_chroma_status_condition{namespace="apps", chroma="grows", type="CapacityAvailable", status="Unknown", reason="VolumeGrowing"}'
+        values: _ 0x19
+      - series: 'kube_chroma_status_condition{namespace="apps", chroma="ceiling", type="CapacityAvailable", status="False", reason="VolumeAtCeiling"}'
+        values: 0x20
+    alert_rule_test:
+      - {eval_time: 1m, alertname: ChromaVolumeFull}
+      - eval_time: 2m
+        alertname: ChromaVolumeFull
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: apps, chroma: demo}
+            exp_annotations:
+              summary: "The volume of Chroma apps/demo is full, so additions fail"
+              description: "See the size that would do: kubectl chroma explain demo -n apps"
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromavolumefull
+  - name: ChromaCannotGrow
+    interval: 1m
+    input_series:
+      - series: 'kube_chroma_status_condition{namespace="apps", chroma="demo", type="CapacityAvailable", status="False", reason="MemoryCannotGrow"}'
+        values: 0x4 stale
+      - series: 'kube_chroma_status_condition{namespace="apps", chroma="demo", type="CapacityAvailable", status="False", reason="VolumeAtCeiling"}'
+        values: _x5 0x15
+      - series: 'kube_chroma_status_condition{namespace="apps", chroma="memory", type="CapacityAvailable", status="False", reason="MemoryAtCeiling"}'
+        values: 0x20
+      - series: 'kube_chroma_status_condition{namespace="apps", chroma="quota", type="CapacityAvailable", status="False", reason="VolumeCannotGrow"}'
+        values: 0x20
+      - series: 'kube_chroma_status_condition{namespace="apps", chroma="grows", type="CapacityAvailable", status="Unknown", reason="MemoryGrowing"}'
+        values: 0x20
+      - series: 'kube_chroma_status_condition{namespace="apps", chroma="full", type="CapacityAvailable", status="False", reason="VolumeFull"}'
+        values: 0x20
+    alert_rule_test:
+      - {eval_time: 9m, alertname: ChromaCannotGrow}
+      - eval_time: 10m
+        alertname: ChromaCannotGrow
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: apps, chroma: demo}
+            exp_annotations:
+              summary: "Chroma apps/demo needs more space or memory, but cannot grow"
+              description: "See the size that would do: kubectl chroma explain demo -n apps"
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromacannotgrow
+          - exp_labels: {severity: warning, namespace: apps, chroma: memory}
+            exp_annotations:
+              summary: "Chroma apps/memory needs more space or memory, but cannot grow"
+              description: "See the size that would do: kubectl chroma explain memory -n apps"
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromacannotgrow
+          - exp_labels: {severity: warning, namespace: apps, chroma: quota}
+            exp_annotations:
+              summary: "Chroma apps/quota needs more space or memory, but cannot grow"
+              description: "See the size that would do: kubectl chroma explain quota -n apps"
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromacannotgrow
+  - name: ChromaOutOfMemory
+    interval: 1m
+    input_series:
+      - series: 'kube_chroma_status_condition{namespace="apps", chroma="demo", type="CapacityAvailable", status="False", reason="RecentlyKilled"}'
+        values: 0x20
+      - series: 'kube_chroma_status_condition{namespace="apps", chroma="grows", type="CapacityAvailable", status="False", reason="RecentlyKilled"}'
+        values: 0 stale
+      - series: 'kube_chroma_status_condition{namespace="apps", chroma="grows", type="CapacityAvailable", status="Unknown", reason="MemoryGrowing"}'
+        values: _ 0x19
+    alert_rule_test:
+      - {eval_time: 1m, alertname: ChromaOutOfMemory}
+      - eval_time: 2m
+        alertname: ChromaOutOfMemory
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: apps, chroma: demo}
+            exp_annotations:
+              summary: "Chroma apps/demo ran out of memory, and was killed"
+              description: "See the size that would do: kubectl chroma explain demo -n apps"
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromaoutofmemory
   - name: ChromaVolumeAlmostFull
     interval: 1m
     input_series:
@@ -148,7 +223,7 @@ tests:
           - exp_labels: {severity: warning, namespace: apps, chroma: demo}
             exp_annotations:
               summary: "The volume of Chroma apps/demo is 85% full"
-              description: "Raise spec.storage.size, or free space, which ends the history: kubectl chroma compact demo -n apps"
+              description: "Raise spec.storage.size or maxSize, or free space, which ends the history: kubectl chroma compact demo -n apps"
               runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromavolumealmostfull
   - name: ChromaVolumeAlmostFull with free pages
     interval: 1m
@@ -229,27 +304,27 @@ tests:
           - exp_labels: {severity: warning, namespace: apps, chroma: present}
             exp_annotations:
               summary: "The volume of Chroma apps/present is 83% full"
-              description: "Raise spec.storage.size, or free space, which ends the history: kubectl chroma compact present -n apps"
+              description: "Raise spec.storage.size or maxSize, or free space, which ends the history: kubectl chroma compact present -n apps"
               runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromavolumealmostfull
           - exp_labels: {severity: warning, namespace: apps, chroma: indexes}
             exp_annotations:
               summary: "The volume of Chroma apps/indexes is 95% full"
-              description: "Raise spec.storage.size, or free space, which ends the history: kubectl chroma compact indexes -n apps"
+              description: "Raise spec.storage.size or maxSize, or free space, which ends the history: kubectl chroma compact indexes -n apps"
               runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromavolumealmostfull
           - exp_labels: {severity: warning, namespace: apps, chroma: unknown}
             exp_annotations:
               summary: "The volume of Chroma apps/unknown is 81% full"
-              description: "Raise spec.storage.size, or free space, which ends the history: kubectl chroma compact unknown -n apps"
+              description: "Raise spec.storage.size or maxSize, or free space, which ends the history: kubectl chroma compact unknown -n apps"
               runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromavolumealmostfull
           - exp_labels: {severity: warning, namespace: apps, chroma: both}
             exp_annotations:
               summary: "The volume of Chroma apps/both is 92% full"
-              description: "Raise spec.storage.size, or free space, which ends the history: kubectl chroma compact both -n apps"
+              description: "Raise spec.storage.size or maxSize, or free space, which ends the history: kubectl chroma compact both -n apps"
               runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromavolumealmostfull
           - exp_labels: {severity: warning, namespace: apps, chroma: older}
             exp_annotations:
               summary: "The volume of Chroma apps/older is 81% full"
-              description: "Raise spec.storage.size, or free space, which ends the history: kubectl chroma compact older -n apps"
+              description: "Raise spec.storage.size or maxSize, or free space, which ends the history: kubectl chroma compact older -n apps"
               runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromavolumealmostfull
   - name: ChromaMemoryLimitTooLow
     interval: 1m
@@ -261,6 +336,13 @@ tests:
         values: 1000000000x30
       - series: 'kube_pod_container_resource_limits{namespace="apps", pod="demo", container="chroma", resource="memory", instance="b"}'
         values: 1000000000x30
+      # The function is about to restart this server.
+      - series: 'chroma_index_memory_bytes{namespace="apps", chroma="grows", pod="grows", container="agent"}'
+        values: 750000000x30
+      - series: 'kube_pod_container_resource_limits{namespace="apps", pod="grows", container="chroma", resource="memory"}'
+        values: 1000000000x30
+      - series: 'kube_chroma_status_condition{namespace="apps", chroma="grows", type="CapacityAvailable", status="Unknown", reason="FreeingDeletedData"}'
+        values: 0x30
       # The limits of other containers, resources and namespaces do not count.
       - series: 'chroma_index_memory_bytes{namespace="apps", chroma="unlimited", pod="unlimited", container="agent"}'
         values: 9000000000x30
@@ -286,7 +368,7 @@ tests:
           - exp_labels: {severity: warning, namespace: apps, chroma: demo}
             exp_annotations:
               summary: "With all indexes, Chroma apps/demo needs 85% of its memory limit"
-              description: "Raise spec.resources.limits.memory: kubectl edit chroma demo -n apps"
+              description: "Raise spec.resources.limits.memory or spec.maxMemory: kubectl edit chroma demo -n apps"
               runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromamemorylimittoolow
   - name: ChromaBackupOverdue
     interval: 1m
