@@ -39,7 +39,7 @@ func volumeOf(volume *report.Volume, status *chroma.VolumeStatus, memoryLimit in
 		SuspectVectors: status != nil && report.HasSuspectVectors(*status) ||
 			volume.Prepared != nil && report.HasSuspectVectors(*volume.Prepared),
 	}
-	out.DeletedIndexMemory = volume.DeletedIndexMemory
+	out.DeletedIndexMemory, out.Room = volume.DeletedIndexMemory, volume.Room
 	for _, collection := range volume.Largest {
 		out.Largest = append(out.Largest, v1.CollectionSize(collection))
 	}
@@ -95,14 +95,7 @@ func (p printer) volumeLines(volume *v1.Volume, pvc *v1.PVC) {
 	if volume == nil {
 		return
 	}
-	space := fmt.Sprintf("%s used, %s free", words.Size(volume.Size-volume.Free), words.Size(volume.Free))
-	if sharesDisk(*volume, pvc) {
-		space += ", on a disk that the volume shares"
-	}
-	p.line("Space", space)
-	if volume.FreePages > 0 && (p.isVerbose() || volume.FreePages > volume.Free) {
-		p.line("", "The database can reuse "+words.Size(volume.FreePages)+" of the used space, but an index cannot.")
-	}
+	p.space(*volume, pvc)
 	content := words.Count(volume.Collections, "collection") + ", " + words.Count(volume.Records, "record")
 	if volume.ContentUnknown {
 		content = p.palette.Warn("unknown: the agent cannot read this data format")
@@ -126,6 +119,29 @@ func (p printer) volumeLines(volume *v1.Volume, pvc *v1.PVC) {
 	}
 	p.memory(*volume)
 	p.openFiles(*volume)
+}
+
+// space that new data can really use. An older agent reports only the free space of the file system.
+func (p printer) space(volume v1.Volume, pvc *v1.PVC) {
+	text := words.Size(volume.Size-volume.Free) + " used, "
+	switch {
+	case volume.Room == nil:
+		text += words.Size(volume.Free) + " free"
+	case *volume.Room > 0:
+		text += words.Size(*volume.Room) + " free for new data"
+	default:
+		text += p.palette.Bad("no room for new data")
+	}
+	if sharesDisk(volume, pvc) {
+		text += ", on a disk that the volume shares"
+	}
+	p.line("Space", text)
+	if volume.Room != nil && volume.Free > *volume.Room && p.isVerbose() {
+		p.line("", "Another "+words.Size(volume.Free-*volume.Room)+" is reserved for deletions and for saving the indexes.")
+	}
+	if volume.FreePages > 0 && (p.isVerbose() || volume.FreePages > volume.Free) {
+		p.line("", "The database can reuse "+words.Size(volume.FreePages)+" of the used space, but an index cannot.")
+	}
 }
 
 // sharesDisk says whether the file system is much larger than the volume, as with a folder of the Node.
@@ -203,7 +219,7 @@ func (p printer) indexes(volume v1.Volume) string {
 	switch {
 	case volume.LogKept:
 	case float64(volume.Free+volume.FreePages) < report.LeastFree*float64(volume.Size):
-		log = p.palette.Warn(fmt.Sprintf("log not kept: less than %.0f %% of the volume is free", 100*report.LeastFree))
+		log = p.palette.Warn(fmt.Sprintf("log not kept: completing it needs %.0f %% of the volume free", 100*report.LeastFree))
 	default:
 		log = p.palette.Warn("log not kept")
 	}

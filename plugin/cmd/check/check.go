@@ -64,6 +64,8 @@ It also counts the Pods and Secrets of the cluster, and warns if Crossplane has 
 Otherwise, check what a Chroma needs: the definitions, the permissions of Crossplane, the function, and the StorageClass. If Crossplane
 lacks a permission, reconciliation hangs silently. If Crossplane has not applied a definition, a dry run shows why.
 
+The command fails for a full volume, a reached ceiling or a recent kill, which the condition CapacityAvailable reports.
+
 For a running single-node server, the command creates a collection, writes to it and deletes it. The readiness probe does
 not notice a server that cannot write. With --deep, the command also searches each collection, which finds damaged indexes.
 This loads all indexes into the memory of the server. If the server names its product and version, as VecturaDB does, the
@@ -156,6 +158,7 @@ func (c *checker) running(ctx context.Context, argument string) error {
 	}
 	c.lostNode(v)
 	c.restore(v)
+	c.capacity(v)
 	if v.Distributed() {
 		c.conditions(v)
 		c.componentSpread(ctx, v)

@@ -47,7 +47,7 @@ func TestEveryReasonHasAScenario(t *testing.T) {
 	skip.Below(t, level.Merge)
 	shown := []finding.ConditionType{
 		finding.ServerReady, finding.UpgradeBlocked, finding.WaitingClusterCreate, finding.WaitingCreateVrs, finding.ValdCompleted,
-		finding.BackupReady, finding.DataRestored, finding.DataIntact,
+		finding.BackupReady, finding.DataRestored, finding.DataIntact, finding.CapacityAvailable,
 	}
 	seen := map[finding.Reason]string{}
 	for _, name := range fixture.Names() {

@@ -37,6 +37,13 @@ func TestStatusOfEveryState(t *testing.T) {
 			if name == "backup-without-account" {
 				most++ // The ServiceAccount that the spec names.
 			}
+			switch name {
+			case "volume-growing", "volume-at-ceiling", "volume-cannot-grow", "volume-over-quota",
+				"volume-full", "volume-full-at-max", "volume-full-fixed":
+				most++ // The StorageClass, on which the advice depends.
+			case "memory-growing", "memory-cannot-grow":
+				most += 3 // The LimitRanges, ResourceQuotas and Nodes that must allow the larger Pod.
+			}
 			// Each agent of a Vald is asked once, and all at the same time.
 			requests := slices.DeleteFunc(server.Requests(), func(request string) bool {
 				return strings.HasSuffix(request, "/portforward")

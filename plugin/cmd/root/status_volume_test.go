@@ -27,7 +27,7 @@ func TestStatusShowsVolume(t *testing.T) {
 		free int64
 		want string
 	}{
-		"Full":     {state: chroma.VolumeStatus{State: chroma.VolumeIntact}, purge: true, free: 1, want: "intact, log not kept: less than 15 % of the volume is free"},
+		"Full":     {state: chroma.VolumeStatus{State: chroma.VolumeIntact}, purge: true, free: 1, want: "intact, log not kept: completing it needs 15 % of the volume free"},
 		"Empty":    {state: chroma.VolumeStatus{State: chroma.VolumeEmpty}, want: "intact, log complete, 2.0 MiB"},
 		"Intact":   {state: chroma.VolumeStatus{State: chroma.VolumeIntact}, want: "intact, log complete, 2.0 MiB"},
 		"NotKept":  {state: chroma.VolumeStatus{State: chroma.VolumeIntact}, purge: true, want: "intact, log not kept"},
@@ -98,6 +98,15 @@ func TestStatusShowsHistorySpaceAndMemory(t *testing.T) {
 			change: func(v *report.Volume) { v.Free, v.FreePages, v.LogKept = 1<<30, 5<<30, false }, json: `"free": 1073741824, "freePages": 5368709120`,
 			text: "9.0 GiB used, 1.0 GiB free\n               The database can reuse 5.0 GiB of the used space, but an index cannot.\n" +
 				"  Content      3 collections, 120,000 records\n  Indexes      intact, log not kept\n",
+		},
+		"Room": {
+			change: func(v *report.Volume) { v.Free, v.Room = 4<<30, new(int64(3<<30)) }, json: `"room": 3221225472`,
+			text: "6.0 GiB used, 3.0 GiB free for new data\n" +
+				"               Another 1.0 GiB is reserved for deletions and for saving the indexes.\n",
+		},
+		"NoRoom": {
+			change: func(v *report.Volume) { v.Free, v.Room = 1<<30, new(int64(0)) },
+			text:   "9.0 GiB used, no room for new data\n", json: `"room": 0`,
 		},
 		"EnoughFiles": {
 			change: func(v *report.Volume) { v.Collections, v.OpenFilesLimit = 270, 524288 },

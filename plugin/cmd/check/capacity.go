@@ -1,0 +1,26 @@
+package check
+
+import (
+	"slices"
+
+	"github.com/function-chroma/function-chroma/internal/finding"
+	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
+	"github.com/function-chroma/function-chroma/plugin/live"
+)
+
+// capacity fails if the server lacks space or memory. Only the failures of earlier conditions stay above this result.
+func (c *checker) capacity(v *live.View) {
+	condition := live.ConditionOf(v.Reported(), string(finding.CapacityAvailable))
+	why := finding.Reason(condition.Reason)
+	if !finding.CapacityAvailable.Fails(condition.Status, why) {
+		return
+	}
+	c.addf("Capacity", failed, "%s: %s", why, condition.Message)
+	hasFailed := func(check v1.Check) bool { return check.Result == failed }
+	failures := slices.DeleteFunc(slices.Clone(c.results), func(check v1.Check) bool { return !hasFailed(check) })
+	c.results = slices.Concat(failures, slices.DeleteFunc(c.results, hasFailed))
+	if c.write && why == finding.VolumeFull {
+		c.write = false
+		c.addf("Write", skipped, "the volume is full")
+	}
+}
