@@ -5,7 +5,7 @@ package finding
 // <size> and <limit> are the present ones. <more-space> and <more-memory> would be enough.
 func Capacity() []Entry {
 	of := on(CapacityAvailable)
-	const deleteRecords = "Delete records or collections that you no longer need. Additions then work again by themselves."
+	const deleteRecords = "Delete records or collections that you no longer need."
 	moveData := advise("The StorageClass cannot expand this volume.").
 		then(do("Stop your writers, and move the data to a larger one through a backup",
 			"kubectl patch chroma <name> -n <namespace> --type=merge -p "+`{"spec":{"storage":{"size":"<more-space>"}}} && `+
@@ -23,9 +23,9 @@ func Capacity() []Entry {
 		problem(VolumeFull, of, "PVC <pvc> is full, so the server refuses additions and updates. Reads, deletions and backups go on.",
 			raiseMaxSize,
 			patch("To enlarge the volume", `{"storage":{"size":"<more-space>"}}`).unless(FixedPVC, HasCeiling),
-			moveData, advise(deleteRecords),
-			do("To give up backups and the protection against power failures instead, remove spec.backup and set spec.storage.keepLog to false. Then",
-				"kubectl chroma restart <name> -n <namespace>").unless(LogNotKept)).
+			moveData, advise(deleteRecords+" Additions then work again by themselves."),
+			advise("To give up backups and the protection against power failures instead, remove spec.backup and set spec.storage.keepLog to false.").
+				then(do("To restart the server", "kubectl chroma restart <name> -n <namespace>")).unless(LogNotKept)).
 			because("The agent has already shortened the history. It keeps a tenth of the volume free, at most 4 GiB, so that Chroma can save its indexes."),
 		problem(VolumeAtCeiling, of, "More than two thirds of PVC <pvc> are used, and it has reached spec.storage.maxSize.",
 			raiseMaxSize, moveData, advise(deleteRecords)).at("spec.storage.maxSize"),
@@ -34,7 +34,7 @@ func Capacity() []Entry {
 			advise("The server keeps running with its last size. Correct the cause, like a quota.").
 				then(do("To see the PVC", "kubectl describe pvc <pvc> -n <namespace>"))),
 		problem(MemoryAtCeiling, of, "The server needs more memory, and has reached spec.maxMemory.", raiseMaxMemory).at("spec.maxMemory"),
-		problem(MemoryCannotGrow, of, "The server needs more memory than its limit of <limit>, but a larger Pod cannot start.",
+		problem(MemoryCannotGrow, of, "The server needs <more-memory> of memory instead of <limit>, but a larger Pod cannot start.",
 			advise("The server keeps running with its last size. Raise the quota, or add a larger Node. The function tries again by itself."),
 			patch("To try the larger Pod at once", `{"resources":{"limits":{"memory":"<more-memory>"}}}`)).
 			inGeneral("The server needs more memory than its limit, but a larger Pod cannot start.").

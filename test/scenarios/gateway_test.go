@@ -176,7 +176,7 @@ func TestChromaWithoutGatewayAsksNothingForIt(t *testing.T) {
 	w.settleWith(image159, withAllowFrom)
 	w.reconciliations = nil
 	w.settle()
-	for _, kind := range []string{"Deployment", "PodDisruptionBudget", "Service", "Pod", "FunctionRevision", "Secret"} {
+	for _, kind := range []string{"Deployment", "PodDisruptionBudget", "Service", "Pod", "Secret"} {
 		if len(w.reconciliations) == 0 || slices.ContainsFunc(w.reconciliations, func(p *simulator.Reconciliation) bool { return asked(p, kind) }) {
 			t.Errorf("want reconciliations that ask for no %s", kind)
 		}

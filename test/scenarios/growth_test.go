@@ -199,6 +199,39 @@ func TestRestoreGrowsSmallVolume(t *testing.T) {
 	}
 }
 
+// A restored volume can be much larger than the memory in the spec. Clients wait for the Pod that can load it.
+func TestPodThatIsTooSmallIsNeverReady(t *testing.T) {
+	t.Parallel()
+	skip.Below(t, level.Merge)
+	for ceiling, want := range map[string]finding.Reason{"8Gi": finding.Intact, "2Gi": finding.IndexNotBuilt, "": finding.IndexNotBuilt} {
+		t.Run(ceiling, func(t *testing.T) {
+			r := newRun(t, 7, realFunction)
+			r.Agent = func(types.UID, []string) (int32, string) {
+				if _, memory := r.sizes(); memory < 4*gibibyte {
+					return 0, fmt.Sprintf(`{"state": "IndexNotBuilt", "needs": {"memory": %d}}`, 3*gibibyte)
+				}
+				return 0, `{"state": "Intact"}`
+			}
+			var reasons []finding.Reason
+			r.Watch(func(store.Change) {
+				if _, memory := r.sizes(); memory < 4*gibibyte {
+					reasons = append(reasons, r.because(finding.ServerReady), r.because(finding.DataIntact))
+				}
+			})
+			withCeilings("", ceiling)(r)
+			r.want("demo", finding.ServerReady, metav1.ConditionTrue, finding.PodReady)
+			if got := r.because(finding.DataIntact); got != want {
+				t.Errorf("want %s, got %s", want, got)
+			}
+			if want == finding.IndexNotBuilt {
+				r.wantMessage(finding.DataIntact, `"memory":"5Gi"`)
+			} else if slices.Contains(reasons, finding.PodReady) || slices.Contains(reasons, finding.IndexNotBuilt) {
+				t.Errorf("the small Pod was ready, or raised an alarm: %v", slices.Compact(reasons))
+			}
+		})
+	}
+}
+
 func TestReplacementHasGrownSizes(t *testing.T) {
 	t.Parallel()
 	skip.Below(t, level.Merge)

@@ -142,6 +142,7 @@ func (b *builder) link(ctx context.Context, old string) (err error) {
 		return unsafe.Slice((*float32)(unsafe.Pointer(&mapped[int(element)*size+links])), b.Dimension)
 	}
 	b.graph = newGraph(newPoints(b.Space, len(b.ids), b.Dimension, exact), b.M, b.EFConstruction)
+	_ = unix.Madvise(mapped, unix.MADV_RANDOM) // From now on, reading ahead would only displace the pages in use.
 	if err := b.reuse(old); err != nil {
 		return err
 	}

@@ -58,12 +58,16 @@ func (p *points) count() uint32 { return uint32(len(p.sizes)) } //nolint:gosec /
 // center has the median of each dimension, from a sample. One extreme value would move the mean away from all other vectors.
 func (p *points) center() []float32 {
 	const samples = 255
+	var sample [][]float32 // Copies, because the kernel drops the pages of the vectors when memory is short.
+	for element := uint32(0); element < p.count(); element += 1 + p.count()/samples {
+		sample = append(sample, slices.Clone(p.exact(element)))
+	}
 	center, values := make([]float32, p.dimension), []float32(nil)
 	for i := range center {
 		values = values[:0]
-		for element := uint32(0); element < p.count(); element += 1 + p.count()/samples {
-			if value := p.exact(element)[i]; finite(value) {
-				values = append(values, value)
+		for _, vector := range sample {
+			if finite(vector[i]) {
+				values = append(values, vector[i])
 			}
 		}
 		slices.Sort(values)

@@ -43,8 +43,8 @@ type Gauge struct {
 	disk   filesystem.Space
 	looked time.Time
 	// fullSince is zero while the volume has room.
-	fullSince             time.Time
-	unsaved, deletedSpace paced
+	fullSince                     time.Time
+	unsaved, memory, deletedSpace paced
 	// deleted is the last result for deletedSpace that was above zero, and deletedSince its time.
 	deleted      int64
 	deletedSince time.Time
@@ -92,6 +92,13 @@ func (g *Gauge) Look(ctx context.Context) (err error) {
 	g.disk, g.looked = disk, time.Now()
 	if err := g.setBrake(ctx, db, s, &now); err != nil {
 		return err
+	}
+	if s.Needs.Memory > 0 { // The need lasts although the server has yet to load its indexes.
+		estimate, err := g.memory.get(func() (int64, error) { return needs.Memory(ctx, db) })
+		if err != nil {
+			return err
+		}
+		now.Memory = max(now.Memory, estimate)
 	}
 	if isNewNeed || now.Full {
 		if err := g.findDeleted(ctx, db, s, &now); err != nil {

@@ -9,16 +9,26 @@ import (
 	"github.com/function-chroma/function-chroma/internal/sizing"
 )
 
-// Memory estimates what the server needs when it has loaded the indexes. It counts no records, so it is quick.
-func Memory(db sqlite.Reader, collections []chromadb.Collection) int64 {
+// Memory estimates what the server needs when it has loaded the indexes. It is quick, because it counts only the
+// records whose index is missing.
+func Memory(ctx context.Context, db sqlite.Reader) (int64, error) {
 	total := int64(sizing.ServerMemory)
-	for i := range collections {
-		if c := &collections[i]; c.Dimension > 0 {
-			stored := storedIn(db, c)
+	collections, err := chromadb.Collections(ctx, db)
+	for i := 0; i < len(collections) && err == nil; i++ {
+		c := &collections[i]
+		stored := storedIn(db, c)
+		if stored == 0 {
+			stored, err = recordsIn(ctx, db, c)
+		}
+		if c.Dimension > 0 {
 			total += sizing.IndexMemory(1, stored, stored*int64(c.Parameters.ElementSize()-sizing.LinkMemory))
 		}
 	}
-	return total
+	return total, err
+}
+
+func recordsIn(ctx context.Context, db sqlite.Reader, c *chromadb.Collection) (int64, error) {
+	return db.Number(ctx, `SELECT count(*) FROM embeddings WHERE segment_id = ?`, c.MetadataSegment)
 }
 
 func storedIn(db sqlite.Reader, c *chromadb.Collection) int64 {
@@ -35,7 +45,7 @@ func Shrinkable(ctx context.Context, db sqlite.Reader) (found []chromadb.Collect
 		if stored < fewest {
 			continue
 		}
-		records, err = db.Number(ctx, `SELECT count(*) FROM embeddings WHERE segment_id = ?`, c.MetadataSegment)
+		records, err = recordsIn(ctx, db, c)
 		if deleted := stored - records; err == nil && deleted >= stored/5 {
 			found, bytes = append(found, *c), bytes+deleted*int64(c.Parameters.ElementSize())
 		}

@@ -23,14 +23,14 @@ func prepareCapacity(
 ) (found v1alpha1.Needs, unshrunk int64, err error) {
 	disk, spaceErr := sqlite.Space(ctx, db)
 	unsaved, unsavedErr := brake.Unsaved(ctx, db)
-	collections, listErr := chromadb.Collections(ctx, db)
+	memory, memoryErr := needs.Memory(ctx, db)
 	starts, startsErr := chromadb.Starts(ctx, db)
-	if err := errors.Join(spaceErr, unsavedErr, listErr, startsErr); err != nil {
+	if err := errors.Join(spaceErr, unsavedErr, memoryErr, startsErr); err != nil {
 		return found, 0, err
 	}
 	budget, full := brake.Plan(brake.Situation{Disk: disk, Unsaved: unsaved, Now: time.Now()})
 	found = needs.Next(found, needs.Observation{
-		Disk: disk, Unsaved: unsaved, Full: full, Memory: needs.Memory(db, collections), Limit: options.MemoryLimit,
+		Disk: disk, Unsaved: unsaved, Full: full, Memory: memory, Limit: options.MemoryLimit,
 	})
 	if lacking > 0 {
 		found.IndexLacksRoom, found.FileSystem = true, int64(disk.Size)

@@ -119,7 +119,11 @@ func (c *Check) indexedVectors(add func(id string, vector []byte) error) error {
 // rebuild a damaged index, and say what became of it. If that fails, the server builds it at the next request to the collection. But if the
 // memory limit is too small for the agent, it is too small for the server, which would be killed again and again.
 func rebuild(ctx context.Context, db sqlite.Writer, c *Check, host state.Host, found *Report) (outcome, error) {
-	folder, err := chromadb.IndexFolder(db, &c.Collection), Attempt(ctx, db, c, host)
+	folder, err := chromadb.IndexFolder(db, &c.Collection), ErrKilled
+	// The server keeps all vectors in memory. It would be killed with an index that the agent can only just build.
+	if limit, limitErr := MemoryLimit(); limitErr != nil || int64(c.Records)*int64(c.Parameters.ElementSize()) < limit {
+		err = Attempt(ctx, db, c, host)
+	}
 	if errors.Is(err, errNoRoom) {
 		return withoutRoom(folder, c, found)
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -118,6 +119,18 @@ func (a assessment) growthInput() growth.Input {
 	return in
 }
 
+// cannotGrow says whether the last reconciliation has found that only a user can give the server more.
+func (w world) cannotGrow() bool {
+	return w.memory.conditions[finding.CapacityAvailable].Status == metav1.ConditionFalse
+}
+
+// awaitsGrowth says whether the function is about to replace a Pod that is too small for its indexes, as after a
+// restore. Such a Pod is not ready, and its report needs no user.
+func (a assessment) awaitsGrowth() bool {
+	isHeld := a.memory.conditions[finding.UpgradeBlocked].Status == metav1.ConditionTrue
+	return !isHeld && !a.cannotGrow() && a.growthInput().GrowsForIndexes()
+}
+
 // growthResult returns the part of the capacity in the response, and what to remember.
 func (a assessment) growthResult(d decision) (feature.Result, growth.Remembered) {
 	if a.versions.Record.Newer() {
@@ -128,8 +141,8 @@ func (a assessment) growthResult(d decision) (feature.Result, growth.Remembered)
 	if in.Storage.Grows() && !d.size.Held.None() {
 		outcome.Storage = cmp.Or(d.size.Held.Detail, "Its StorageClass does not allow expansion.")
 	}
-	if class := ptr.Deref(ptr.Deref(a.pvc, corev1.PersistentVolumeClaim{}).Spec.StorageClassName, ""); in.Storage.IsShort() {
-		if class != "" {
+	if in.Storage.IsShort() {
+		if class := ptr.Deref(a.pvc.Spec.StorageClassName, ""); class != "" {
 			maps.Copy(questions, askForStorageClass(class))
 		}
 		outcome.Fixed = a.storageClass == nil || !ptr.Deref(a.storageClass.AllowVolumeExpansion, false)

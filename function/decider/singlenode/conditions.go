@@ -10,6 +10,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/decider/singlenode/growth"
 	"github.com/function-chroma/function-chroma/function/decider/singlenode/pvc"
 	"github.com/function-chroma/function-chroma/function/shared/protocol"
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
@@ -39,11 +40,13 @@ func Facts(of *chroma.Chroma) finding.Facts {
 // findingFacts returns the facts of the findings. A server that has gone back to the last ready spec needs no advice to
 // go back.
 func (a assessment) findingFacts() finding.Facts {
-	if a.target.source != fromLastReady {
-		return a.facts
-	}
 	facts := maps.Clone(a.facts)
-	delete(facts, "running")
+	if a.target.source == fromLastReady {
+		delete(facts, "running")
+	}
+	if needs := a.pod.needs(); needs != nil && needs.Memory > 0 {
+		facts["more-memory"] = growth.Quantity(a.growthInput().Memory.Enough()).String()
+	}
 	return facts
 }
 
@@ -63,8 +66,8 @@ func intact(reason finding.Reason) metav1.ConditionStatus {
 	switch reason {
 	case finding.Intact, finding.IndexRebuilt:
 		return metav1.ConditionTrue
-	case finding.IndexNotBuilt, finding.IndexLacksRoom, finding.IndexDamaged, finding.DatabaseDamaged, finding.DataMissing, finding.LogIncomplete,
-		finding.ServerStalled:
+	case finding.IndexNotBuilt, finding.IndexLacksRoom, finding.IndexDamaged, finding.DatabaseDamaged,
+		finding.DataMissing, finding.LogIncomplete, finding.ServerStalled:
 		return metav1.ConditionFalse
 	}
 	return metav1.ConditionUnknown

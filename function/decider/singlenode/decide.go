@@ -137,6 +137,10 @@ func (a assessment) serverResult(d decision, withoutAgent chroma.Retry) (feature
 	// A conflict or a refused write comes before the state of the Pod: without the Service, clients cannot reach the Pod.
 	server := finding.First(table.WriteFinding(a.State, resources), d.pod.server)
 	data := a.stallFinding(a.dataFinding(d.volume, withoutAgent), d.pod)
+	isReplaced := a.pod == nil || a.pod.DeletionTimestamp != nil || a.pod.report == nil || a.awaitsGrowth()
+	if isReplaced && (data.Reason == finding.IndexNotBuilt || data.Reason == finding.IndexLacksRoom) {
+		data = finding.Finding{} // The next Pod builds the index.
+	}
 	questions := a.questions()
 	maps.Copy(questions, d.pod.questions)
 	maps.Copy(questions, a.pod.mountQuestions(a.Now))

@@ -111,6 +111,9 @@ func (a assessment) keep() podPlan {
 	plan := podPlan{ttl: ttlWaiting, server: finding.First(
 		a.pod.mountState(a.answers, a.Now), a.filling.progress, a.accessState(), a.pod.serverState(a.Now),
 	)}
+	if plan.server.Reason == finding.PodReady && a.awaitsGrowth() {
+		plan.server = finding.New(finding.PodStarting, nil).Adding("The indexes need more memory or space, which grows first.")
+	}
 	if compacting := a.compaction.Running(); !compacting.None() && plan.server.Reason == finding.PodStarting {
 		plan.server.Detail = compacting.Text()
 	}

@@ -80,9 +80,7 @@ func (w world) unlessVolumeGrows(progress finding.Finding) finding.Finding {
 	if result.Found != agentreport.FoundSmallVolume || result.Needs == nil {
 		return progress
 	}
-	hasGrown := size.Request > result.Needs.FileSystem/4*5 // The container has yet to run again.
-	isBlocked := w.memory.conditions[finding.CapacityAvailable].Status == metav1.ConditionFalse
-	if size.Ceiling > 0 && !isBlocked && (size.Grows() || hasGrown) {
+	if size.Ceiling > 0 && !w.cannotGrow() && (size.Grows() || size.HasOutgrown(*result.Needs)) {
 		return finding.New(finding.Restoring, nil).Adding("The volume grows first.")
 	}
 	progress.Detail = result.Message

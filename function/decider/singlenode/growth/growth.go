@@ -41,6 +41,15 @@ func (in Input) NeedsRestart() bool {
 	return needs.RestartBuildsIndex || in.mayCleanUp() && (needs.RestartFreesMemory || needs.RestartFreesSpace)
 }
 
+// GrowsForIndexes says whether the present Pod cannot serve all collections, and the ceilings allow one that can.
+func (in Input) GrowsForIndexes() bool {
+	m, s := in.Memory, in.Storage
+	if m.Needs.IndexLacksRoom {
+		return s.Ceiling > 0 && !s.isShared() && (s.Grows() || s.HasOutgrown(m.Needs))
+	}
+	return m.Spec > 0 && m.Ceiling > m.PodLimit && (m.IndexNotBuilt || m.Needs.Memory > m.PodLimit)
+}
+
 func (in Input) mayCleanUp() bool {
 	return in.Cleanup == nil || in.Now.Sub(in.Cleanup.Time) > cleanupPause
 }

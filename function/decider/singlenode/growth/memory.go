@@ -85,8 +85,8 @@ func (in Input) recentKill() *chroma.Kill {
 	return kill
 }
 
-// enough is a limit that would end a shortage.
-func (m Memory) enough() int64 {
+// Enough is a limit that would end a shortage.
+func (m Memory) Enough() int64 {
 	const withoutLimit = 1 << 30
 	present := max(m.limit(), m.PodLimit)
 	if present == 0 {
@@ -120,7 +120,7 @@ func (in Input) WantedLimit() int64 {
 	if !in.lacksMemory() || m.limit() == 0 || m.Ceiling <= m.limit() || in.refusal() != nil {
 		return 0
 	}
-	return min(m.enough(), m.Ceiling)
+	return min(m.Enough(), m.Ceiling)
 }
 
 func (in Input) decideMemory(outcome Outcome) (Remembered, finding.Finding) {
@@ -143,7 +143,7 @@ func (in Input) decideMemory(outcome Outcome) (Remembered, finding.Finding) {
 	if limit > m.Spec {
 		next.Sizes.Memory = Quantity(limit)
 	}
-	found := finding.Finding{Facts: finding.Facts{"limit": Quantity(limit).String(), "more-memory": Quantity(m.enough()).String()}}
+	found := finding.Finding{Facts: finding.Facts{"limit": Quantity(limit).String(), "more-memory": Quantity(m.Enough()).String()}}
 	found.Facts.Set(finding.HasCeiling, m.Ceiling > 0)
 	switch refused := next.Sizes.RefusedMemory; {
 	case next.Sizes.PreviousMemory != nil, wanted > 0 && !outcome.MemoryChecked:

@@ -54,6 +54,9 @@ func (s Storage) Desired() int64 {
 // Grows says whether Desired is the function's own wish for a larger PVC.
 func (s Storage) Grows() bool { return s.Request > 0 && s.Desired() > max(s.Request, s.Size) }
 
+// HasOutgrown says whether the PVC is larger than the volume for which the agent has reported its needs.
+func (s Storage) HasOutgrown(needs chroma.Needs) bool { return s.Request > needs.FileSystem/4*5 }
+
 // IsShort says whether the advice depends on the StorageClass.
 func (s Storage) IsShort() bool { return s.Needs.Full || s.Ceiling > 0 && s.wanted() > 0 }
 
@@ -87,7 +90,7 @@ func (s Storage) finding(outcome Outcome, previous feature.Condition, now time.T
 	found.Facts.Set(finding.FixedPVC, outcome.Fixed)
 	found.Facts.Set(finding.HasCeiling, s.Ceiling > 0)
 	// After a step that the ceiling has cut short, the need is still that of the smaller volume.
-	isOfPresentSize := s.Needs.FileSystem > s.Request/5*4
+	isOfPresentSize := !s.HasOutgrown(s.Needs)
 	switch isBlocked := found.Detail != ""; {
 	case !isBlocked && (isExpanding || s.Grows()):
 		facts := finding.Facts{"size": Quantity(s.Capacity).String(), "more-space": Quantity(s.Desired()).String()}
