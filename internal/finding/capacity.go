@@ -21,6 +21,7 @@ func Capacity() []Entry {
 		waiting(FreeingDeletedData, of, "The server restarts, because Chroma keeps the memory and the space of deleted data until then.").
 			because("The function does this only when the memory or the volume runs short, and at most once in ten minutes."),
 		problem(VolumeFull, of, "PVC <pvc> is full, so the server refuses additions and updates. Reads, deletions and backups go on.",
+			do("The volume is being enlarged. If that lasts, see why", "kubectl describe pvc <pvc> -n <namespace>").when(GrowingPVC),
 			raiseMaxSize,
 			patch("To enlarge the volume", `{"storage":{"size":"<more-space>"}}`).unless(FixedPVC, HasCeiling),
 			moveData, advise(deleteRecords+" Additions then work again by themselves."),

@@ -38,6 +38,7 @@ const (
 	HasTokens          Case = "has-tokens"
 	LacksTokens        Case = "tokens-secret" // The fact is the name of the missing Secret.
 	InvalidName        Case = "invalid-name"
+	GrowingPVC         Case = "growing-pvc"
 	HasCeiling         Case = "has-ceiling" // The size in question may grow.
 	LogNotKept         Case = "log-not-kept"
 	NoProfile          Case = "no-profile"

@@ -9,19 +9,20 @@ import (
 	"github.com/function-chroma/function-chroma/test/support/dataset"
 )
 
-// smallPatient has a disk that fills and grows. It keeps no history, because only time would bring that back.
+// smallPatient has a disk that fills and grows.
 func smallPatient(t *testing.T, port string) *patient {
 	t.Helper()
 	c := newSingleNodeVictim(t, port, 0, map[string]any{"backup": yearlyBackup()})
 	c.provideDisks()
 	c.setInFile("spec.storage.size", "200Mi")
-	c.setInFile("spec.storage.history", "0s")
+	c.setInFile("spec.backup.schedule", dailyLater)
 	return admit(c.disaster)
 }
 
-// leaveFree is a script that fills the disk in the folder $0, except for a percentage.
+// leaveFree is a script that fills the disk in the folder $0, except for a percentage. XFS frees the space of a
+// file a moment after it was asked for the free space.
 func leaveFree(percent int) string {
-	return fmt.Sprintf(`cd "$0"; rm -f filler; sync -f .; fallocate -l $(($(stat -fc '(%%a - %%b * %d / 100) * %%S' .))) filler`, percent)
+	return fmt.Sprintf(`cd "$0"; rm -f filler; stat -f .; sleep 2; fallocate -l $(($(stat -fc '(%%a - %%b * %d / 100) * %%S' .))) filler`, percent)
 }
 
 func fillDisk(freePercent int) step {

@@ -103,8 +103,8 @@ func (st story) firstSync() {
 		st.must(err)
 		st.git.write(filepath.Base(file), here.Replace(string(text)))
 	}
+	st.git.replace("chroma.yaml", "  resources:\n", "  resources:\n    requests: {cpu: 20m, memory: 64Mi}\n")
 	st.git.replace("chroma.yaml", "    size: 1Gi\n", "    size: 1Gi\n    storageClass: "+st.namespace+`
-  resources: {requests: {cpu: 20m, memory: 64Mi}}
   backup: {schedule: "0 3 * * *", repositorySecret: {name: demo-backup}, restoreOnCreate: true}
 `)
 	st.says(st.shown(fine, "lint", st.git.folder), "No problems found")

@@ -71,8 +71,14 @@ func TestSizesFollowData(t *testing.T) {
 		want               result
 		message            string
 	}{
-		"NoCeilings":      {steps: []func(*run){short, near}, want: result{10, 1, 1, ""}},
-		"Full":            {steps: []func(*run){full}, want: result{10, 1, 1, finding.VolumeFull}, message: `{"storage":{"size":"20Gi"}}`},
+		"NoCeilings": {steps: []func(*run){short, near}, want: result{10, 1, 1, ""}},
+		"Full":       {steps: []func(*run){full}, want: result{10, 1, 1, finding.VolumeFull}, message: `{"storage":{"size":"20Gi"}}`},
+		"FullAndEnlarged": {
+			want: result{20, 1, 1, finding.VolumeFull}, message: "is being enlarged", steps: []func(*run){full, func(r *run) {
+				r.spec.Spec.Storage.Size = quantityOf("20Gi")
+				r.did(r.applySpec())
+			}},
+		},
 		"FullEnds":        {steps: []func(*run){full, need(chroma.Needs{})}, want: result{10, 1, 1, finding.EnoughCapacity}},
 		"Killed":          {steps: []func(*run){kill}, want: result{10, 1, 2, finding.RecentlyKilled}, message: `"memory":"2Gi"`},
 		"KilledLongAgo":   {steps: []func(*run){kill, wait(time.Hour)}, want: result{10, 1, 2, finding.EnoughCapacity}},

@@ -14,7 +14,6 @@ spec:
   storage:
     size: 1Gi
   resources:
-    requests: {memory: 256Mi}
-    limits: {memory: 1Gi}
+    limits: {memory: 2Gi}
   access:
     tokensSecret: {name: demo-tokens}

@@ -172,6 +172,7 @@ func (a assessment) obstacleOfLimit(limit int64) string {
 	plan := podPlan{next: &a.versions.Desired}
 	if a.pod.hasAgent() { // More memory must not cost the Pod its agent.
 		plan.agent = a.agent()
+		plan.agent.Image = objects.AgentOf(a.pod.Pod).Image // The plugin does not know the next one.
 	}
 	if refusal := a.judgePod(plan); refusal.Message != "" {
 		return refusal.Kind + " " + refusal.Name + " refuses it: " + refusal.Message

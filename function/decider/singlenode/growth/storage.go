@@ -80,32 +80,34 @@ func (s Storage) Enough() string {
 }
 
 func (s Storage) finding(outcome Outcome, previous feature.Condition, now time.Time) finding.Finding {
-	isExpanding := s.Ceiling > 0 && s.Capacity > 0 && s.Capacity < s.Request
-	isStuck := isExpanding && (previous.Duration(finding.VolumeGrowing, now) > expansionTime ||
-		previous.Reason == finding.VolumeCannotGrow || previous.Reason == finding.VolumeFull && s.Trouble != "")
 	found := finding.Finding{Facts: finding.Facts{"more-space": s.Enough()}, Detail: outcome.Storage}
-	if isStuck {
-		found = found.Adding("Its driver has not expanded it.").Adding(s.Trouble)
-	}
 	found.Facts.Set(finding.FixedPVC, outcome.Fixed)
 	found.Facts.Set(finding.HasCeiling, s.Ceiling > 0)
-	// After a step that the ceiling has cut short, the need is still that of the smaller volume.
-	isOfPresentSize := !s.HasOutgrown(s.Needs)
-	switch isBlocked := found.Detail != ""; {
-	case !isBlocked && (isExpanding || s.Grows()):
-		facts := finding.Facts{"size": Quantity(s.Capacity).String(), "more-space": Quantity(s.Desired()).String()}
-		return finding.New(finding.VolumeGrowing, facts)
-	case s.Needs.Full && s.isShared():
-		found.Reason = finding.VolumeFull
-		return found.Adding("The volume shares its disk, so other files can have filled it.")
+	isBlocked := outcome.Storage != ""
+	isExpanding := !isBlocked && (s.Grows() || s.Capacity > 0 && s.Capacity < s.Request)
+	isStuck := previous.Duration(finding.VolumeGrowing, now) > expansionTime || previous.Reason == finding.VolumeCannotGrow
+	switch {
 	case s.Needs.Full:
 		found.Reason = finding.VolumeFull
-		if isBlocked && !outcome.Fixed {
-			delete(found.Facts, "more-space") // A larger size would fail for the same cause.
+		// The agent notices a larger volume a moment after the PVC has its size.
+		isExpanding = isExpanding || s.Needs.Size > 0 && s.Needs.Size <= s.Request
+		found.Facts.Set(finding.GrowingPVC, isExpanding)
+		if isExpanding || isBlocked && !outcome.Fixed { // A still larger size would not help.
+			delete(found.Facts, "more-space")
 		}
+		if s.isShared() {
+			found = found.Adding("The volume shares its disk, so other files can have filled it.")
+		}
+	case s.Ceiling == 0:
 	case isBlocked:
 		found.Reason = finding.VolumeCannotGrow
-	case s.Ceiling > 0 && s.wanted() > 0 && isOfPresentSize:
+	case isExpanding && isStuck && !s.Grows():
+		found.Reason = finding.VolumeCannotGrow
+		return found.Adding("Its driver has not expanded it.").Adding(s.Trouble)
+	case isExpanding:
+		facts := finding.Facts{"size": Quantity(s.Capacity).String(), "more-space": Quantity(s.Desired()).String()}
+		return finding.New(finding.VolumeGrowing, facts)
+	case s.wanted() > 0 && !s.HasOutgrown(s.Needs): // A step that the ceiling has cut short can be enough.
 		found.Reason = finding.VolumeAtCeiling
 	}
 	return found
