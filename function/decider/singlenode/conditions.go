@@ -44,8 +44,8 @@ func (a assessment) findingFacts() finding.Facts {
 	if a.target.source == fromLastReady {
 		delete(facts, "running")
 	}
-	if needs := a.pod.needs(); needs != nil && needs.Memory > 0 {
-		facts["more-memory"] = growth.Quantity(a.growthInput().Memory.Enough()).String()
+	if memory := a.growthInput().Memory; memory.Needs.Memory > 0 || memory.Kill != nil {
+		facts["more-memory"] = growth.Quantity(memory.Enough()).String()
 	}
 	return facts
 }

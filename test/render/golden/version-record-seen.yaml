@@ -100,6 +100,7 @@ metadata:
       port: 8000
       stdout_tracing: true
     chroma.chromadotnet.org/user-hash: 9710cf9f3ef55dba
+    chroma.chromadotnet.org/wanted-agent: ghcr.io/function-chroma/function-chroma:v0.1.0
     chroma.chromadotnet.org/wanted-image: docker.io/chromadb/chroma:1.5.9
     chroma.chromadotnet.org/wanted-product: chroma
     crossplane.io/composition-resource-name: pod
@@ -179,6 +180,15 @@ spec:
     - --folder=/data
     command:
     - /agent
+    env:
+    - name: CHROMA_VOLUME
+      value: default/demo-1
+    - name: CHROMA_MEMORY_LIMIT
+      valueFrom:
+        resourceFieldRef:
+          containerName: chroma
+          divisor: "1"
+          resource: limits.memory
     image: ghcr.io/function-chroma/function-chroma:v0.1.0
     name: watch
     ports:
@@ -214,6 +224,15 @@ spec:
     - --last=chroma=1.5.9
     command:
     - /agent
+    env:
+    - name: CHROMA_VOLUME
+      value: default/demo-1
+    - name: CHROMA_MEMORY_LIMIT
+      valueFrom:
+        resourceFieldRef:
+          containerName: chroma
+          divisor: "1"
+          resource: limits.memory
     image: ghcr.io/function-chroma/function-chroma:v0.1.0
     name: prepare
     resources:
