@@ -34,7 +34,7 @@ func TestLeftoversAreIndexesWithoutCollection(t *testing.T) {
 	must(t, err)
 	got, err := leftover.Read(t.Context(), v)
 	must(t, errors.Join(err, v.Close()))
-	if diff := cmp.Diff(leftover.Indexes{Count: 2, Memory: sizing.IndexMemory(2, 0, 0), Size: 8}, got); diff != "" {
+	if diff := cmp.Diff(leftover.Indexes{Memory: sizing.IndexMemory(2, 0, 0), Size: 8}, got); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
 	}
 }

@@ -36,8 +36,9 @@ func Capacity() []Entry {
 				then(do("To see the PVC", "kubectl describe pvc <pvc> -n <namespace>"))),
 		problem(MemoryAtCeiling, of, "The server needs more memory, and has reached spec.maxMemory.", raiseMaxMemory).at("spec.maxMemory"),
 		problem(MemoryCannotGrow, of, "The server needs <more-memory> of memory instead of <limit>, but a larger Pod cannot start.",
-			advise("The server keeps running with its last size. Raise the quota, or add a larger Node. The function tries again by itself."),
-			patch("To try the larger Pod at once", `{"resources":{"limits":{"memory":"<more-memory>"}}}`)).
+			advise("The server runs with its last size. Raise the quota, or add a larger Node. The function tries again by itself.").
+				then(do("To see the largest collections meanwhile", "kubectl chroma status <name> -n <namespace> --verbose")),
+			editSpec("To try at once, raise the request and the limit yourself. If no Node has room, the server then stays down. To do that")).
 			inGeneral("The server needs more memory than its limit, but a larger Pod cannot start.").
 			because("After a Pod that found no Node, the next try waits for six hours, because each try interrupts the server."),
 		problem(RecentlyKilled, of, "The server ran out of memory, and was killed at <time>.",

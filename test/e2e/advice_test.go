@@ -121,9 +121,10 @@ var adviceTable = []struct {
 		{reasons: reasons{finding.RecentlyKilled}, provoke: inTurn(addCustomers, setSpec(`resources: {limits: {memory: 150Mi}}`), readUntilKilled)},
 		{
 			reasons: reasons{finding.MemoryCannotGrow}, correct: runKubectl("delete quota memory"),
+			outside: "An administrator must change the quota, so the command only shows what needs the memory.",
 			provoke: inTurn(runKubectl("create quota memory --hard=limits.memory=800Mi"), setSpec(`maxMemory: 1Gi, resources: {limits: {memory: 350Mi}}`)),
 		},
-		{reasons: reasons{finding.MemoryAtCeiling}, provoke: setSpec(`maxMemory: 350Mi, resources: {limits: {memory: 350Mi}}`)},
+		{reasons: reasons{finding.MemoryAtCeiling}, provoke: setSpec(`maxMemory: 350Mi`)},
 	}},
 	{"Backup", singlePatient, []advice{
 		{reasons: reasons{finding.BackupShrank}, provoke: inTurn(saveAll, loseMostRecords), afterwards: deleteCopy},

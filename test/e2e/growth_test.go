@@ -106,7 +106,9 @@ func (g *grower) writeBatch() error {
 // importUntil the first error, or until isDone.
 func (g *grower) importUntil(isDone func() bool) error {
 	var longest time.Duration
-	defer func() { g.logf("%s: %d batches, the longest took %.1f s", g.Name(), g.batches.Load(), longest.Seconds()) }()
+	defer func() {
+		g.logf("%s: %d batches, the longest took %.1f s", g.Name(), g.batches.Load(), longest.Seconds())
+	}()
 	for pace := time.Tick(time.Second / 2); !isDone(); <-pace {
 		began := time.Now()
 		if err := g.writeBatch(); err != nil {
@@ -195,7 +197,9 @@ func TestGrowth(t *testing.T) {
 			factor, err := strconv.ParseInt(cmp.Or(os.Getenv("E2E_GROWTH"), "10"), 10, 64)
 			g := newGrower(t, tc.port, tc.plan, true)
 			g.must(err)
-			spec := func() string { return g.kubectl("get", "chroma/demo", "-o", "jsonpath={.spec.storage}{.spec.resources}") }
+			spec := func() string {
+				return g.kubectl("get", "chroma/demo", "-o", "jsonpath={.spec.storage}{.spec.resources}")
+			}
 			before, stop := spec(), g.watchForProblems()
 			g.must(g.importUntil(func() bool {
 				disk, memory := g.sizes()
@@ -230,7 +234,7 @@ func TestFullVolume(t *testing.T) {
 	g.hasImport()
 	g.waitSaved("demo")
 	g.backsUpAll()
-	g.shown(fine, "restart", "demo", "--yes")
+	g.shown(fine, "restart", "demo", "--yes", "--wait")
 	g.hasImport()
 	status := g.showStatus(fine)
 	if headline, _, _ := strings.Cut(status, "\n\n"); !strings.Contains(headline, "is full") {

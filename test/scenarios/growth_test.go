@@ -147,6 +147,19 @@ func TestSizesFollowData(t *testing.T) {
 	}
 }
 
+func TestHibernatedChromaIsNotFull(t *testing.T) {
+	t.Parallel()
+	skip.Below(t, level.Merge)
+	r := newRun(t, 7, realFunction)
+	r.create(image159)
+	r.did(r.need(chroma.Needs{Size: 20 * gibibyte, FileSystem: 10 * gibibyte, Full: true}))
+	r.Advance(time.Minute)
+	r.spec.Spec.Hibernate = true
+	r.did(r.applySpec())
+	r.Advance(time.Minute)
+	r.want("demo", finding.CapacityAvailable, metav1.ConditionTrue, finding.EnoughCapacity)
+}
+
 // TestCrashAfterEachWrite kills Crossplane in the same story. The next agent has the same needs as the killed one.
 func TestPodKilledAtEachStepOfGrowth(t *testing.T) {
 	t.Parallel()

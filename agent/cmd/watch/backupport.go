@@ -74,6 +74,8 @@ func (s *sidecar) backedUp(response http.ResponseWriter, request *http.Request) 
 
 // export the database to a backup.
 func (s *sidecar) export(response http.ResponseWriter, request *http.Request) {
+	s.exports.Add(1)
+	defer s.exports.Add(-1)
 	if damage := s.knownDamage(); damage != "" {
 		response.Header().Set(backupport.HeaderDamaged, "true")
 		http.Error(response, damage, http.StatusConflict)

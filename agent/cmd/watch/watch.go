@@ -12,6 +12,7 @@ import (
 	"os"
 	"runtime/debug"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"k8s.io/utils/ptr"
@@ -58,6 +59,8 @@ type sidecar struct {
 	witness    *loss.Witness
 	// needs has a value while changed needs await their report.
 	needs chan struct{}
+	// exports counts the running backups. The container does not end for a report during one.
+	exports atomic.Int32
 	// lost is closed when the volume has lost its database.
 	lost chan struct{}
 }
@@ -189,7 +192,7 @@ func (s *sidecar) keep(ctx context.Context, log func(error)) {
 		if err != nil && !errors.Is(err, chromadb.ErrEmpty) {
 			log(err)
 		}
-		if s.Tokens == "" && !s.Reported && s.passStatus(s.Folder, log) {
+		if s.Tokens == "" && !s.Reported && s.exports.Load() == 0 && s.passStatus(s.Folder, log) {
 			return
 		}
 		select {

@@ -43,7 +43,8 @@ END;`
 // Message is the error that clients get. The volume is its PVC, as NAMESPACE/NAME, or its folder.
 func Message(volume string) string {
 	return "The volume " + volume + " has no room for this write, so nothing was written. " +
-		"Delete records, or enlarge the volume. Reads and deletions still work. To see the next step: kubectl chroma status"
+		"Delete records, enlarge the volume, or send smaller batches. Reads and deletions still work. " +
+		"To see the next step: kubectl chroma status"
 }
 
 // A Budget is what the server may still write.

@@ -13,9 +13,11 @@ const nearEnd = 2 << 30
 func reserve(disk filesystem.Space) float64 { return min(disk.Size/10, 4<<30) }
 
 // Room returns the bytes that additions may still take, given those that the indexes have yet to save. It can be
-// negative. The log can use the free pages of the database, but half of the reserve must be outside it.
+// negative. The free pages of the database count, but half of the reserve must stay outside it. At most a third of an
+// addition goes there, into an index.
 func Room(disk filesystem.Space, unsaved int64) int64 {
-	return int64(disk.Free+min(disk.FreePages, reserve(disk)/2)-reserve(disk)) - unsaved
+	outside := disk.Free - float64(unsaved)
+	return int64(min(outside+disk.FreePages-reserve(disk), 3*(outside-reserve(disk)/2)))
 }
 
 // IsFarFromFull says whether a volume needs no brake, and loses the one that it has.

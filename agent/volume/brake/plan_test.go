@@ -29,7 +29,8 @@ func TestPlan(t *testing.T) {
 		"Full":               {in: Situation{Disk: small(100, 0)}, want: Budget{Until: renewed}, full: true},
 		"FullAfterSave":      {in: Situation{Disk: small(500, 0), Unsaved: 400}, want: Budget{Until: renewed}, full: true},
 		"OnlyPagesAreFree":   {in: Situation{Disk: small(40, 600)}, want: Budget{Until: renewed}, full: true},
-		"PagesHelp":          {in: Situation{Disk: small(90, 600)}, want: Budget{Bytes: 65, Until: renewed}},
+		"PagesHelp":          {in: Situation{Disk: small(90, 600)}, want: Budget{Bytes: 145, Until: renewed}},
+		"DocumentsDeleted":   {in: Situation{Disk: small(75, 125), WasFull: true}, want: Budget{Bytes: 100, Until: renewed}},
 		"HardlyAnyRoomAgain": {in: Situation{Disk: small(110, 0), WasFull: true}, want: Budget{Until: renewed}, full: true},
 		"RoomAgain":          {in: Situation{Disk: small(200, 0), WasFull: true}, want: Budget{Bytes: 125, Until: renewed}},
 		"StoredIsClose": {

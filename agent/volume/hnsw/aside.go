@@ -69,7 +69,7 @@ func Exchange(folder, by string) error {
 func Block(folder string) error {
 	blocked := folder + Temporary
 	err := errors.Join(Remove(blocked), os.Mkdir(blocked, 0o750),
-		os.WriteFile(filepath.Join(blocked, fileIDs), []byte("The memory limit is too small to build this index.\n"), 0o600))
+		os.WriteFile(filepath.Join(blocked, fileIDs), []byte("The memory limit or the volume is too small to build this index.\n"), 0o600))
 	if err == nil {
 		err = replace(folder, blocked)
 	}

@@ -90,22 +90,27 @@ func (g *Gauge) Look(ctx context.Context) (err error) {
 		return unlessUnready(err)
 	}
 	g.disk, g.looked = disk, time.Now()
-	if err := g.setBrake(ctx, db, s, &now); err != nil {
+	stored, next, err := g.planBrake(ctx, db, s, &now)
+	if err != nil {
 		return err
 	}
+	var writeErr error // A volume on which even this write fails must still be reported.
+	if next != stored {
+		how := sqlite.Write{Timeout: time.Second, WithoutReaders: true, Insist: 5 * time.Second, Stop: ctx.Done()}
+		writeErr = db.Write(ctx, how, func(db sqlite.Writer) error { return brake.Write(ctx, db, next, g.Name) })
+	}
 	if s.Needs.Memory > 0 { // The need lasts although the server has yet to load its indexes.
-		estimate, err := g.memory.get(func() (int64, error) { return needs.Memory(ctx, db) })
-		if err != nil {
-			return err
-		}
+		var estimate int64
+		estimate, err = g.memory.get(func() (int64, error) { return needs.Memory(ctx, db) })
 		now.Memory = max(now.Memory, estimate)
 	}
-	if isNewNeed || now.Full {
-		if err := g.findDeleted(ctx, db, s, &now); err != nil {
-			return err
-		}
+	if err == nil && (now.Full || sizing.NearLimit(now.Memory, now.Limit)) {
+		err = g.findDeleted(ctx, db, s, &now)
 	}
-	return g.note(s, now)
+	if err == nil {
+		err = g.note(s, now)
+	}
+	return errors.Join(writeErr, err)
 }
 
 func unlessUnready(err error) error {
@@ -115,19 +120,19 @@ func unlessUnready(err error) error {
 	return err
 }
 
-// setBrake for the space that the volume has now.
-func (g *Gauge) setBrake(ctx context.Context, db *sqlite.Running, s state.State, now *needs.Observation) (err error) {
+// planBrake returns the stored budget and the next one, and adds the space to an observation.
+func (g *Gauge) planBrake(
+	ctx context.Context, db sqlite.Reader, s state.State, now *needs.Observation,
+) (stored, next brake.Budget, err error) {
 	at := brake.Situation{WasFull: !g.fullSince.IsZero() || s.Needs.Full, Now: time.Now()}
-	if at.Disk, err = sqlite.Space(ctx, db); err != nil {
-		return err
-	}
-	if !brake.IsFarFromFull(at.Disk) {
+	at.Disk, err = sqlite.Space(ctx, db)
+	if err == nil && !brake.IsFarFromFull(at.Disk) {
 		at.Unsaved, err = g.unsaved.get(func() (int64, error) { return brake.Unsaved(ctx, db) })
 	}
 	stored, readErr := brake.Read(ctx, db)
 	starts, startsErr := chromadb.Starts(ctx, db)
 	if err := errors.Join(err, readErr, startsErr); err != nil {
-		return err
+		return stored, stored, err
 	}
 	at.Stored = stored
 	next, full := brake.Plan(at)
@@ -142,11 +147,7 @@ func (g *Gauge) setBrake(ctx context.Context, db *sqlite.Running, s state.State,
 	}
 	now.Disk, now.Unsaved = at.Disk, at.Unsaved
 	now.Full = full && (s.Needs.Full || time.Since(g.fullSince) > fullAfter)
-	if next == stored {
-		return nil
-	}
-	how := sqlite.Write{Timeout: time.Second, WithoutReaders: true, Insist: 5 * time.Second, Stop: ctx.Done()}
-	return db.Write(ctx, how, func(db sqlite.Writer) error { return brake.Write(ctx, db, next, g.Name) })
+	return stored, next, nil
 }
 
 // findDeleted data that only a restart frees. Its space counts once the deletions have ended some time ago.

@@ -17,7 +17,7 @@ import (
 // Indexes of deleted collections. Memory and Size, which is on disk, are in bytes.
 //
 // Memory is an upper estimate: a folder does not show whether the running server has loaded it.
-type Indexes struct{ Count, Memory, Size int64 }
+type Indexes struct{ Memory, Size int64 }
 
 var segmentID = regexp.MustCompile(`^[-0-9a-f]{36}$`)
 
@@ -44,7 +44,6 @@ func Read(ctx context.Context, db sqlite.Reader) (Indexes, error) {
 			continue
 		}
 		if index, isIndex := hnsw.Measure(filepath.Join(db.Folder(), entry.Name())); isIndex {
-			found.Count++
 			found.Size += index.Size
 			found.Memory += sizing.IndexMemory(1, index.Elements, max(0, index.Vectors-index.Elements*sizing.LinkMemory))
 		}

@@ -2,6 +2,8 @@
 package needs
 
 import (
+	"cmp"
+
 	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/sizing"
@@ -21,7 +23,7 @@ type Observation struct {
 }
 
 // Next returns the needs after an observation. Each change restarts a container to report it, so a need stays until it
-// is clearly over, and one that a larger volume has met stays too.
+// is clearly over. A size that the volume has reached can stay, because it asks for nothing.
 func Next(last v1alpha1.Needs, now Observation) v1alpha1.Needs {
 	next, size := last, int64(now.Disk.Size)
 	// Indexes cannot use the free pages of the database, so those count only while the file system has room too.
@@ -31,15 +33,17 @@ func Next(last v1alpha1.Needs, now Observation) v1alpha1.Needs {
 	switch {
 	case (free < now.Disk.Size/3 || now.Full) && !isSameVolume:
 		next.Size, next.FileSystem = 2*size, size
-	case free > now.Disk.Size*0.45 && isSameVolume && !last.IndexLacksRoom:
+	case last.IndexLacksRoom:
+	case free > now.Disk.Size*0.45 && isSameVolume, !isSameVolume && size < last.Size/4*3:
 		next.Size, next.FileSystem = 0, 0
 	}
 	next.Full = now.Full
 	next.RestartBuildsIndex = last.RestartBuildsIndex || last.IndexLacksRoom && !isSameVolume
 	next.RestartFreesSpace = now.Full && (last.RestartFreesSpace || now.DeletedSpace > size/20)
-	switch isNear := sizing.NearLimit(now.Memory, now.Limit); {
-	case isNear && last.Memory == 0:
-		next.Memory, next.RestartFreesMemory = now.Memory, now.DeletedMemory > now.Limit/5
+	switch {
+	case sizing.NearLimit(now.Memory, now.Limit):
+		next.Memory = cmp.Or(last.Memory, now.Memory)
+		next.RestartFreesMemory = last.RestartFreesMemory || now.DeletedMemory > now.Limit/5
 	case now.Memory > 0 && now.Memory < now.Limit*2/3:
 		next.Memory, next.RestartFreesMemory = 0, false
 	}

@@ -12,21 +12,20 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/needs"
 	"github.com/function-chroma/function-chroma/agent/volume/repair"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
-	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
 
 // prepareCapacity sets the brake before the first request, and returns the needs of the next server. lacking is the
-// size of the indexes that did not fit. It also returns the size of the deleted vectors that stay on a full volume.
+// size of the indexes that did not fit.
 func prepareCapacity(
 	ctx context.Context, db *sqlite.Stopped, options Options, lacking int64,
-) (found v1alpha1.Needs, unshrunk int64, err error) {
+) (found v1alpha1.Needs, err error) {
 	disk, spaceErr := sqlite.Space(ctx, db)
 	unsaved, unsavedErr := brake.Unsaved(ctx, db)
 	memory, memoryErr := needs.Memory(ctx, db)
 	starts, startsErr := chromadb.Starts(ctx, db)
 	if err := errors.Join(spaceErr, unsavedErr, memoryErr, startsErr); err != nil {
-		return found, 0, err
+		return found, err
 	}
 	budget, full := brake.Plan(brake.Situation{Disk: disk, Unsaved: unsaved, Now: time.Now()})
 	found = needs.Next(found, needs.Observation{
@@ -36,14 +35,11 @@ func prepareCapacity(
 		found.IndexLacksRoom, found.FileSystem = true, int64(disk.Size)
 		found.Size = 2 * max(found.FileSystem, int64(disk.Size-disk.Free)+lacking)
 	}
-	if isShortForIndexes(disk) {
-		_, unshrunk, err = needs.Shrinkable(ctx, db)
-	}
 	if starts == 0 || budget.Until.IsZero() { // Chroma 0.x lacks a table that the brake needs.
-		return found, unshrunk, err
+		return found, nil
 	}
 	budget.Starts = 1
-	return found, unshrunk, errors.Join(err, brake.Write(ctx, db, budget, options.Name))
+	return found, brake.Write(ctx, db, budget, options.Name)
 }
 
 // isShortForIndexes says whether the space outside the database is short.
@@ -71,16 +67,12 @@ func giveUpLog(ctx context.Context, db *sqlite.Stopped, collections []chromadb.C
 	return err
 }
 
-// shrinkIndexes builds those again that have many deleted vectors. On a volume that cannot grow, that is the only way
-// to their space. After a failure, an index is unchanged, or is built at the next start.
-func shrinkIndexes(ctx context.Context, db *sqlite.Stopped, host state.Host) error {
-	disk, err := filesystem.Read(db.Folder())
-	if err != nil || !isShortForIndexes(disk) {
-		return err
-	}
+// shrinkIndexes builds those again that have many deleted vectors. On a full volume that cannot grow, that is the only
+// way to their space.
+func shrinkIndexes(ctx context.Context, db *sqlite.Stopped) error {
 	collections, _, err := needs.Shrinkable(ctx, db)
 	for _, collection := range collections {
-		err = errors.Join(err, repair.Shrink(ctx, db, collection, host))
+		err = errors.Join(err, repair.Shrink(ctx, db, collection))
 	}
 	return err
 }

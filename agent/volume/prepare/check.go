@@ -165,8 +165,8 @@ func checkAndRepair(
 		return nil, err
 	}
 	switch {
-	case found.LogComplete():
-		err = shrinkIndexes(ctx, db, options.Host)
+	case last.Needs.Full && found.LogComplete():
+		err = shrinkIndexes(ctx, db)
 	case !options.KeepLog && found.HasOnlyIntactIndexes():
 		err = giveUpLog(ctx, db, collections)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/erase"
 	"github.com/function-chroma/function-chroma/agent/volume/loss"
+	"github.com/function-chroma/function-chroma/agent/volume/needs"
 	"github.com/function-chroma/function-chroma/agent/volume/repair"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
@@ -123,9 +124,12 @@ func prepareData(
 		return v1alpha1.VolumeStatus{}, err
 	}
 	if checked.finished {
-		_ = watchEdits(ctx, db, edits, next)                                              // After a failure, the agent's own writes count as edits.
-		_ = watchBatches(ctx, db, edits, next)                                            // The agent beside the server tries again.
-		next.Needs, next.Unshrunk, _ = prepareCapacity(ctx, db, options, checked.lacking) // The same.
+		_ = watchEdits(ctx, db, edits, next)   // After a failure, the agent's own writes count as edits.
+		_ = watchBatches(ctx, db, edits, next) // The agent beside the server tries again. So it does for the next two.
+		next.Needs, _ = prepareCapacity(ctx, db, options, checked.lacking)
+		if last.Needs.Full {
+			_, next.Unshrunk, _ = needs.Shrinkable(ctx, db)
+		}
 	}
 	return *next.Status(), handOver(ctx, db, options.Wanted, last.Migration, next)
 }

@@ -117,7 +117,7 @@ func (c *Check) indexedVectors(add func(id string, vector []byte) error) error {
 }
 
 // rebuild a damaged index, and say what became of it. If that fails, the server builds it at the next request to the collection. But if the
-// memory limit is too small for the agent, it is too small for the server, which would be killed again and again.
+// memory limit is too small for the agent, it is too small for the server, which would be killed again and again. The same goes for the volume.
 func rebuild(ctx context.Context, db sqlite.Writer, c *Check, host state.Host, found *Report) (outcome, error) {
 	folder, err := chromadb.IndexFolder(db, &c.Collection), ErrKilled
 	// The server keeps all vectors in memory. It would be killed with an index that the agent can only just build.
@@ -125,22 +125,22 @@ func rebuild(ctx context.Context, db sqlite.Writer, c *Check, host state.Host, f
 		err = Attempt(ctx, db, c, host)
 	}
 	if errors.Is(err, errNoRoom) {
-		return withoutRoom(folder, c, found)
+		found.Lacking += c.indexSpace()
 	}
-	killed := errors.Is(err, ErrKilled)
-	if err != nil && !killed {
+	isTooLarge := errors.Is(err, ErrKilled) || errors.Is(err, errNoRoom)
+	if err != nil && !isTooLarge {
 		found.Failure = err.Error()
 	}
 	switch {
 	case err == nil || ctx.Err() != nil:
 		return outcomeBuilt, err
-	case c.Rebuildable() && !killed:
+	case c.Rebuildable() && !isTooLarge:
 		return outcomeLeftToServer, DeleteIndex(db, c)
 	case c.Rebuildable() && c.Unusable():
 		return outcomeNotBuilt, hnsw.Block(folder)
 	case c.broken && c.Unusable(): // A later start takes its vectors from there.
 		return outcomeUnchanged, hnsw.SetAside(folder)
-	case killed && c.WithoutVector == 0:
+	case isTooLarge && c.WithoutVector == 0:
 		return outcomeNotBuilt, nil
 	}
 	return outcomeUnchanged, nil
@@ -153,7 +153,7 @@ func Attempt(ctx context.Context, db sqlite.Writer, c *Check, host state.Host) e
 	if err != nil {
 		return err
 	}
-	if 2*c.Parameters.Memory(len(c.records)) < limit {
+	if c.surelyFits(limit) {
 		return buildInRoom(ctx, db, c)
 	}
 	file, now := chromadb.IndexFolder(db, &c.Collection)+Attempted, fmt.Sprintf("boot %s, memory limit %d", host.Boot, limit)

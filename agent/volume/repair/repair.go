@@ -54,9 +54,8 @@ func repairCollection(ctx context.Context, db *sqlite.Stopped, collection chroma
 			c.Index = IndexDamaged // The server fails this collection.
 		}
 	case remedyConnect:
-		if err = Attempt(ctx, db, c, host); c.index != nil { // After a failure, the intact index is still there.
-			err = ctx.Err()
-		}
+		_ = Attempt(ctx, db, c, host) // If it fails, the intact index stays.
+		err = ctx.Err()
 	case remedyRemoveAside:
 		err = hnsw.RemoveAside(chromadb.IndexFolder(db, &c.Collection))
 	case remedyNone:

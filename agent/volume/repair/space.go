@@ -8,7 +8,6 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
 	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
-	"github.com/function-chroma/function-chroma/agent/volume/state"
 )
 
 var errNoRoom = errors.New("the new index does not fit on the volume")
@@ -25,54 +24,51 @@ func (c *Check) indexSpace() int64 {
 	return space
 }
 
-// buildInRoom builds an index if it fits. If the log has all vectors, the old index gives way first: after an
-// interruption, the next start builds the missing one.
+// buildInRoom builds an index if it fits. A damaged index gives way first if the log has all vectors.
 func buildInRoom(ctx context.Context, db sqlite.Writer, c *Check) error {
-	disk, err := filesystem.Read(db.Folder())
-	if err != nil {
+	if err := makeRoomForIndex(db, c, c.Index != IndexIntact && c.Rebuildable()); err != nil {
 		return err
-	}
-	old := hnsw.VectorsSize(chromadb.IndexFolder(db, &c.Collection))
-	switch lacking := c.indexSpace() - int64(disk.Free); {
-	case lacking <= 0:
-	case !c.Rebuildable() || old < lacking:
-		return errNoRoom
-	default:
-		records := c.records
-		c.Close() // Open files keep their space.
-		c.records = records
-		if err := errors.Join(DeleteIndex(db, c), filesystem.Sync(db.Folder())); err != nil {
-			return err
-		}
 	}
 	return BuildIndex(ctx, db, c)
 }
 
-// withoutRoom leaves an index as it is. Only one that the server would try to build itself is blocked, because that
-// would fill the volume. The log has all its vectors.
-func withoutRoom(folder string, c *Check, found *Report) (outcome, error) {
-	found.Lacking += c.indexSpace()
-	switch {
-	case c.Rebuildable() && c.Unusable():
-		return outcomeNotBuilt, hnsw.Block(folder)
-	case c.WithoutVector == 0:
-		return outcomeNotBuilt, nil
+// makeRoomForIndex deletes the old index only if that is needed, and enough. After an interruption, the next start
+// builds the missing one.
+func makeRoomForIndex(db sqlite.Writer, c *Check, mayDelete bool) error {
+	disk, err := filesystem.Read(db.Folder())
+	lacking := c.indexSpace() - int64(disk.Free)
+	if err != nil || lacking <= 0 {
+		return err
 	}
-	return outcomeUnchanged, nil
+	if !mayDelete || hnsw.VectorsSize(chromadb.IndexFolder(db, &c.Collection)) < lacking {
+		return errNoRoom
+	}
+	records := c.records
+	c.Close() // Open files keep their space.
+	c.records = records
+	return errors.Join(DeleteIndex(db, c), filesystem.Sync(db.Folder()))
 }
 
-// Shrink an intact index to the records that exist, if the log has all of them and the memory suffices.
-func Shrink(ctx context.Context, db sqlite.Writer, collection chromadb.Collection, host state.Host) error {
+// Shrink an intact index to the records that exist. It stays unless the log has all of them, and the new index surely
+// fits into the memory and on the volume.
+func Shrink(ctx context.Context, db sqlite.Writer, collection chromadb.Collection) error {
 	c, err := CheckCollection(ctx, db, collection)
 	if err != nil {
 		return err
 	}
 	defer c.Close()
-	if c.Index != IndexIntact || !c.Rebuildable() {
+	limit, _ := MemoryLimit() // After an error, no index fits.
+	if c.Index != IndexIntact || !c.Rebuildable() || !c.surelyFits(limit) {
 		return nil
 	}
-	if err := Attempt(ctx, db, c, host); c.index == nil { // The old index has given way.
+	switch err := makeRoomForIndex(db, c, true); {
+	case errors.Is(err, errNoRoom):
+		return nil
+	case err != nil:
 		return err
 	}
-	return ctx.Err()
+	return BuildIndex(ctx, db, c)
 }
+
+// surelyFits says whether a build needs at most half of a memory limit.
+func (c *Check) surelyFits(limit int64) bool { return 2*c.Parameters.Memory(len(c.records)) < limit }

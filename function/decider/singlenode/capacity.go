@@ -82,6 +82,9 @@ func (w world) storage() growth.Storage {
 		s.Needs = chroma.Needs{}
 		return s
 	}
+	if w.chroma.Spec.Hibernate && w.pod == nil { // No agent could say that a shortage is over.
+		s.Needs = chroma.Needs{}
+	}
 	s.Request, s.Capacity = w.pvc.Spec.Resources.Requests.Storage().Value(), w.pvc.Status.Capacity.Storage().Value()
 	for _, condition := range w.pvc.Status.Conditions {
 		s.Trouble = cmp.Or(condition.Message, s.Trouble)

@@ -156,7 +156,8 @@ func (w world) reportFinding(volume chroma.VolumeStatus) finding.Finding {
 	switch protected := intact(found.Reason) == metav1.ConditionTrue; {
 	case volume.State == chroma.VolumeDatabaseDamaged:
 		return DamageFinding(w.chroma, w.memory.backups.Complete, volume.Message)
-	case volume.Needs != nil && volume.Needs.IndexLacksRoom && intact(found.Reason) == metav1.ConditionFalse:
+	case volume.Needs != nil && volume.Needs.IndexLacksRoom &&
+		(found.Reason == finding.IndexNotBuilt || found.Reason == finding.IndexDamaged): // With room, the vectors may return.
 		found.Reason, found.Facts["more-space"] = finding.IndexLacksRoom, w.storage().Enough()
 	case protected && w.pod.gaveDamagedCopy(w.memory.backups.Failure):
 		found.Reason, found.Detail = finding.NotChecked, "The last backup found damage in its copy of the database."

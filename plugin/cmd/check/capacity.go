@@ -8,7 +8,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
 
-// capacity fails if the server lacks space or memory. Only the failures of earlier conditions stay above this result.
+// capacity fails if the server lacks space or memory. It moves all failures to the top of the results.
 func (c *checker) capacity(v *live.View) {
 	condition := live.ConditionOf(v.Reported(), string(finding.CapacityAvailable))
 	why := finding.Reason(condition.Reason)

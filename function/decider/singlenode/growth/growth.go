@@ -30,7 +30,7 @@ type Remembered struct {
 type Input struct {
 	Storage Storage
 	Memory  Memory
-	// Cleanup is the time of the last restart for that.
+	// Cleanup is when the server last restarted to free what deleted data held.
 	Cleanup *metav1.Time
 	Now     time.Time
 }

@@ -95,6 +95,7 @@ func (s Storage) finding(outcome Outcome, previous feature.Condition, now time.T
 		if isExpanding || isBlocked && !outcome.Fixed { // A still larger size would not help.
 			delete(found.Facts, "more-space")
 		}
+		found = found.Adding(s.Trouble)
 		if s.isShared() {
 			found = found.Adding("The volume shares its disk, so other files can have filled it.")
 		}
@@ -103,7 +104,7 @@ func (s Storage) finding(outcome Outcome, previous feature.Condition, now time.T
 		found.Reason = finding.VolumeCannotGrow
 	case isExpanding && isStuck && !s.Grows():
 		found.Reason = finding.VolumeCannotGrow
-		return found.Adding("Its driver has not expanded it.").Adding(s.Trouble)
+		return found.Adding("Its driver has not expanded it yet.").Adding(s.Trouble)
 	case isExpanding:
 		facts := finding.Facts{"size": Quantity(s.Capacity).String(), "more-space": Quantity(s.Desired()).String()}
 		return finding.New(finding.VolumeGrowing, facts)
