@@ -3,8 +3,10 @@ package agent
 import (
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -192,6 +194,87 @@ func TestDeletionEndsFullVolume(t *testing.T) {
 			f.awaitWrites()
 		}
 		f.wantKept(f.chroma)
+	}
+}
+
+// Each shape of data needs space in other files than the vectors do.
+func TestOtherDataFillsNoVolume(t *testing.T) {
+	t.Parallel()
+	skip.Below(t, level.All)
+	text := func(random *rand.Rand, length int) string {
+		letters := make([]byte, length)
+		for i := range letters {
+			letters[i] = "abcdefghijklmnopqrstuvwxyz    "[random.IntN(30)]
+		}
+		return string(letters)
+	}
+	for name, tc := range map[string]struct {
+		records, dimension, id, document, keys int
+		hasOwnCollections                      bool
+	}{
+		"Documents":   {records: 50, dimension: 8, document: 1500, keys: 5},
+		"Metadata":    {records: 100, dimension: 4, keys: 60},
+		"LongIDs":     {records: 100, dimension: 2, id: 1000},
+		"Collections": {records: 3, dimension: 1536, hasOwnCollections: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f, random := &filling{shipping: &shipping{fixture: newFixture(t, version)}}, rand.New(rand.NewPCG(1, 1))
+			mountSmall(t, f.folder, 120, 0)
+			f.fixture = f.start(0)
+			var ids []string
+			add := func() error {
+				records, vectors := client.Records{}, wide(0).Embeddings
+				for i := range tc.records {
+					metadata := map[string]any{"all": true}
+					for key := range tc.keys {
+						metadata[fmt.Sprint("key", key)] = random.IntN(1 << 20)
+					}
+					records.IDs = append(records.IDs, fmt.Sprint(text(random, tc.id), len(ids)+i))
+					records.Embeddings = append(records.Embeddings, vectors[i][:tc.dimension])
+					records.Documents, records.Metadatas = append(records.Documents, new(text(random, tc.document))), append(records.Metadatas, metadata)
+				}
+				if tc.hasOwnCollections && len(ids) > 0 {
+					created, err := f.chroma.CreateCollection(t.Context(), client.Collection{Name: fmt.Sprint("customer-", random.Uint64())})
+					must(t, err)
+					f.collection, ids = created.ID, nil
+				}
+				err := f.chroma.Add(t.Context(), f.collection, records)
+				if err == nil {
+					ids = append(ids, records.IDs...)
+				} else if !strings.Contains(err.Error(), brake.Message(f.folder)) {
+					t.Fatalf("want the error of the brake, got %v", err)
+				}
+				return err
+			}
+			for refusals := 0; refusals < 10; {
+				if refusals++; add() == nil {
+					refusals = 0
+				} else {
+					time.Sleep(time.Second / 5)
+				}
+				if refusals == 5 { // The error advises smaller batches.
+					tc.records = min(tc.records, 10)
+				}
+			}
+			f.await("the report of a full volume", func() bool { return add() != nil && f.needs().Full })
+			switch err := f.chroma.Delete(t.Context(), f.collection, client.Selection{Where: map[string]any{"all": true}}); {
+			case err == nil:
+				ids = nil
+			case !strings.Contains(err.Error(), brake.MessageForDeletion(f.folder)):
+				t.Fatalf("want the error of the brake for a large deletion, got %v", err)
+			}
+			f.restart()
+			if got, err := f.chroma.Count(t.Context(), f.collection); err != nil || got != len(ids) {
+				t.Fatalf("want %d records, got %d: %v", len(ids), got, err)
+			}
+			if len(ids) == 0 {
+				return
+			}
+			for batch := range slices.Chunk(ids[:len(ids)/2], 20) {
+				must(t, f.chroma.Delete(t.Context(), f.collection, client.Selection{IDs: batch}))
+			}
+			f.await("a write, or a request to restart", func() bool { return add() == nil || f.needs().RestartFreesSpace })
+		})
 	}
 }
 

@@ -46,6 +46,9 @@ func (p Prepare) Run(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		status = p.failed(err)
 	}
+	if status.Needs == nil && status.State == v1alpha1.VolumeNotChecked {
+		status.Needs = prepare.NeedsWithoutCheck(p.Folder)
+	}
 	message, _ := keeper.Changed(p.Folder)
 	if err := p.Begin(message); err != nil {
 		fmt.Fprintln(out, err)

@@ -20,37 +20,63 @@ const Names = "function_chroma_budget*"
 // lease is how long a budget counts. It ends by itself, so that an agent that does not run stops no writes.
 const lease = 10 * time.Minute
 
-// An entry costs its vector three times: in the log, in pages that it does not fill, and in the index. Documents and
-// metadata are also in their tables, in SQL indexes and in the full-text index.
-const cost = `(1000 + 3 * coalesce(length(new.vector), 0) + 8 * coalesce(length(CAST(new.metadata AS BLOB)), 0))`
+// cost of an entry at worst, while its request runs. The vector is in the log, in the WAL and in the index. The ID, the
+// document and the metadata are also in tables, in SQL indexes and in the full-text index, and all of that in the WAL.
+const cost = `(1000 + 3 * coalesce(length(new.vector), 0)
+	+ 20 * (length(CAST(new.id AS BLOB)) + coalesce(length(CAST(new.metadata AS BLOB)), 0)))`
 
 // schema has the triggers. Only the server adds entries without a number, which is -1 in such a trigger.
 //
-// Each server adds a row to acquire_write when it starts. That deletes the budget, unless the agent has prepared this
-// start. So the brake never stops Chroma on a copy of the folder.
+//   - The first write to a collection sets its dimension, and creates an index with room for 100 vectors.
+//   - The server first commits a request to the log, and then applies it. If that does not fit into the WAL, each later
+//     request to the collection fails. So pending counts the entries until the server has moved its position.
+//   - Each server adds a row to acquire_write when it starts. That deletes the budget, unless the agent has prepared
+//     this start. So the brake never stops Chroma on a copy of the folder.
 const schema = `
-CREATE TABLE IF NOT EXISTS function_chroma_budget (id INTEGER PRIMARY KEY, bytes INTEGER, until INTEGER, starts INTEGER);
+CREATE TABLE IF NOT EXISTS function_chroma_budget (id INTEGER PRIMARY KEY,
+	bytes INTEGER, batch INTEGER, until INTEGER, starts INTEGER, pending INTEGER);
 CREATE TRIGGER IF NOT EXISTS function_chroma_budget_spent BEFORE INSERT ON embeddings_queue
-WHEN new.rowid < 0 AND new.operation != %d BEGIN
-	SELECT RAISE(ABORT, '%s') FROM function_chroma_budget WHERE bytes < ` + cost + ` AND until > unixepoch();
-	UPDATE function_chroma_budget SET bytes = bytes - ` + cost + `;
+WHEN new.rowid < 0 AND new.operation != %[1]d BEGIN
+	SELECT RAISE(ABORT, '%[2]s') FROM function_chroma_budget
+	WHERE (pending >= batch OR bytes < ` + cost + `) AND until > unixepoch();
+	UPDATE function_chroma_budget SET pending = pending + 1, bytes = bytes - ` + cost + `;
+END;
+CREATE TRIGGER IF NOT EXISTS function_chroma_budget_index AFTER UPDATE OF dimension ON collections
+WHEN old.dimension IS NULL BEGIN
+	UPDATE function_chroma_budget SET bytes = bytes - 100 * (250 + 4 * coalesce(new.dimension, 0));
+END;
+CREATE TRIGGER IF NOT EXISTS function_chroma_budget_deleting BEFORE INSERT ON embeddings_queue
+WHEN new.rowid < 0 AND new.operation = %[1]d BEGIN
+	SELECT RAISE(ABORT, '%[3]s') FROM function_chroma_budget WHERE pending >= batch AND until > unixepoch();
+	UPDATE function_chroma_budget SET pending = pending + 1;
+END;
+CREATE TRIGGER IF NOT EXISTS function_chroma_budget_applied BEFORE INSERT ON max_seq_id BEGIN
+	UPDATE function_chroma_budget SET pending = 0 WHERE pending > 0;
 END;
 CREATE TRIGGER IF NOT EXISTS function_chroma_budget_ended AFTER INSERT ON acquire_write BEGIN
 	DELETE FROM function_chroma_budget WHERE starts = 0;
 	UPDATE function_chroma_budget SET starts = starts - 1;
 END;`
 
-// Message is the error that clients get. The volume is its PVC, as NAMESPACE/NAME, or its folder.
+// Message is the error for an addition. The volume is its PVC, as NAMESPACE/NAME, or its folder.
 func Message(volume string) string {
 	return "The volume " + volume + " has no room for this write, so nothing was written. " +
 		"Delete records, enlarge the volume, or send smaller batches. Reads and deletions still work. " +
 		"To see the next step: kubectl chroma status"
 }
 
+// MessageForDeletion is the error for a deletion whose journal would not fit.
+func MessageForDeletion(volume string) string {
+	return "The volume " + volume + " has no room to delete so many records at once, so nothing was deleted. " +
+		"Delete them by their IDs in smaller batches, or enlarge the volume."
+}
+
 // A Budget is what the server may still write.
 type Budget struct {
 	// Bytes that new entries may take.
 	Bytes int64
+	// Batch is the number of records that one request may write or delete.
+	Batch int64
 	// Until is when the budget ends. Zero: there is no brake.
 	Until time.Time
 	// Starts of a server that the budget outlasts.
@@ -64,10 +90,10 @@ func Read(ctx context.Context, db sqlite.Reader) (found Budget, err error) {
 	}
 	err = db.Each(ctx, func(row sqlite.Scanner) error {
 		until := int64(0)
-		err := row.Scan(&found.Bytes, &until, &found.Starts)
+		err := row.Scan(&found.Bytes, &found.Batch, &until, &found.Starts)
 		found.Until = time.Unix(until, 0)
 		return err
-	}, `SELECT bytes, until, starts FROM function_chroma_budget`)
+	}, `SELECT bytes, batch, until, starts FROM function_chroma_budget`)
 	return found, err
 }
 
@@ -76,33 +102,34 @@ func Write(ctx context.Context, db sqlite.Writer, budget Budget, volume string) 
 	if budget.Until.IsZero() {
 		return Remove(ctx, db)
 	}
+	volume = strings.ReplaceAll(volume, "'", "''")
 	return db.Transaction(ctx, func() error {
-		script := fmt.Sprintf(schema, chromadb.OpDelete, strings.ReplaceAll(Message(volume), "'", "''"))
+		script := fmt.Sprintf(schema, chromadb.OpDelete, Message(volume), MessageForDeletion(volume))
 		if err := db.Exec(ctx, script); err != nil {
 			return fmt.Errorf("cannot limit the writes to a full volume: %w", err)
 		}
-		return db.Exec(ctx, `INSERT OR REPLACE INTO function_chroma_budget VALUES (1, ?, ?, ?)`,
-			budget.Bytes, budget.Until.Unix(), budget.Starts)
+		return db.Exec(ctx, `INSERT OR REPLACE INTO function_chroma_budget VALUES (1, ?, ?, ?, ?, 0)`,
+			budget.Bytes, budget.Batch, budget.Until.Unix(), budget.Starts)
 	})
 }
 
 // Remove the brake. It writes nothing if there is none.
 func Remove(ctx context.Context, db sqlite.Writer) error {
-	parts, err := db.Number(ctx, `SELECT count(*) FROM sqlite_schema WHERE name GLOB ?`, Names)
-	if err != nil || parts == 0 {
+	script := ""
+	err := db.Each(ctx, func(row sqlite.Scanner) error { return row.Scan(&script) }, `
+		SELECT coalesce(group_concat(format('DROP %s IF EXISTS "%w"', type, name), ';'), '')
+		FROM sqlite_schema WHERE name GLOB ?`, Names)
+	if err != nil || script == "" {
 		return err
 	}
-	return db.Transaction(ctx, func() error {
-		return db.Exec(ctx, `DROP TRIGGER IF EXISTS function_chroma_budget_spent;
-			DROP TRIGGER IF EXISTS function_chroma_budget_ended; DROP TABLE IF EXISTS function_chroma_budget`)
-	})
+	return db.Transaction(ctx, func() error { return db.Exec(ctx, script) })
 }
 
 // Unsaved returns the bytes that the indexes take when the server next saves them. Deletions make it save too.
 func Unsaved(ctx context.Context, db sqlite.Reader) (int64, error) {
-	const beyondVector = 250 // For the links and the ID.
-	return db.Number(ctx, `SELECT coalesce(sum((4 * coalesce(c.dimension, 0) + ?) * (
-			SELECT count(*) FROM embeddings_queue WHERE topic = ? || c.id
+	const beyondVector = 250 // For the links. The ID is in the index's file three times.
+	return db.Number(ctx, `SELECT coalesce(sum((
+			SELECT sum(4 * coalesce(c.dimension, 0) + ? + 3 * length(id)) FROM embeddings_queue WHERE topic = ? || c.id
 			AND seq_id > coalesce((SELECT seq_id FROM max_seq_id WHERE segment_id = s.id), 0))), 0)
 		FROM collections c JOIN segments s ON s.collection = c.id AND s.scope = 'VECTOR'`,
 		beyondVector, (&chromadb.Collection{}).Topic())

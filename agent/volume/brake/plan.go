@@ -27,6 +27,7 @@ func IsFarFromFull(disk filesystem.Space) bool { return Room(disk, 0) > 2*nearEn
 type Situation struct {
 	Disk    filesystem.Space
 	Unsaved int64
+	Tables  Tables
 	Stored  Budget
 	// WasFull is the last result.
 	WasFull bool
@@ -43,13 +44,14 @@ func Plan(s Situation) (next Budget, full bool) {
 	if IsFarFromFull(s.Disk) || s.Stored.Until.IsZero() && room > nearEnd {
 		return Budget{}, false
 	}
-	next = Budget{Bytes: room + margin, Until: s.Now.Add(lease).Truncate(time.Second)}
+	next = Budget{Bytes: room + margin, Batch: s.Tables.largestBatch(s.Disk), Until: s.Now.Add(lease).Truncate(time.Second)}
 	if full = room <= 0 || s.WasFull && room < margin; full {
 		next.Bytes = 0
 	}
 	isFresh := s.Stored.Until.Sub(s.Now) > lease/2 && s.Stored.Until.Sub(s.Now) <= lease
 	isClose := s.Stored.Bytes >= next.Bytes*3/4 && s.Stored.Bytes <= next.Bytes+min(margin, next.Bytes/2)
-	if isFresh && isClose {
+	hasSameBatch := s.Stored.Batch >= next.Batch/2 && s.Stored.Batch <= next.Batch*9/8
+	if isFresh && isClose && hasSameBatch {
 		return s.Stored, full
 	}
 	return next, full

@@ -1,6 +1,7 @@
 package brake
 
 import (
+	"math"
 	"testing"
 	"time"
 
@@ -57,10 +58,33 @@ func TestPlan(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			tc.in.Now = now
+			if !tc.want.Until.IsZero() {
+				tc.in.Stored.Batch, tc.want.Batch = math.MaxInt32, math.MaxInt32
+			}
 			got, full := Plan(tc.in)
 			if diff := cmp.Diff(tc.want, got) + cmp.Diff(tc.full, full); diff != "" {
 				t.Errorf("-want, +got:\n%s", diff)
 			}
 		})
+	}
+}
+
+func TestLargestBatch(t *testing.T) {
+	const megabyte = 1 << 20
+	documents := Tables{Size: 7000 * megabyte, Records: 500_000, Rows: 6}
+	cases := map[string]struct {
+		tables Tables
+		free   float64
+		want   int64
+	}{
+		"AllFit":      {documents, 12_000 * megabyte, math.MaxInt32},
+		"FullVolume":  {documents, 750 * megabyte, 12_133},
+		"NothingFree": {documents, 0, 1},
+		"NoRecords":   {Tables{Size: megabyte}, 0, math.MaxInt32},
+	}
+	for name, tc := range cases {
+		if diff := cmp.Diff(tc.want, tc.tables.largestBatch(filesystem.Space{Free: tc.free})); diff != "" {
+			t.Errorf("%s: -want, +got:\n%s", name, diff)
+		}
 	}
 }

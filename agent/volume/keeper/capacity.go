@@ -3,6 +3,8 @@ package keeper
 import (
 	"context"
 	"errors"
+	"os"
+	"path/filepath"
 	"sync"
 	"time"
 
@@ -39,27 +41,30 @@ type Gauge struct {
 	// Changed gets a value after the needs have changed, unless it has one. It can be nil.
 	Changed chan<- struct{}
 
-	// disk and looked are from the last look at the database.
-	disk   filesystem.Space
-	looked time.Time
+	// looked is the time of the last look at the database, and written that of its WAL then.
+	looked, written time.Time
+	// free space at that look.
+	free float64
 	// fullSince is zero while the volume has room.
 	fullSince                     time.Time
-	unsaved, memory, deletedSpace paced
+	unsaved, memory, deletedSpace paced[int64]
+	tables                        paced[brake.Tables]
 	// deleted is the last result for deletedSpace that was above zero, and deletedSince its time.
 	deleted      int64
 	deletedSince time.Time
 }
 
 // A paced value is kept twenty times as long as reading it took.
-type paced struct {
-	value int64
+type paced[T any] struct {
+	value T
 	until time.Time
 }
 
-func (p *paced) get(read func() (int64, error)) (_ int64, err error) {
+func (p *paced[T]) get(read func() (T, error)) (_ T, err error) {
 	if began := time.Now(); began.After(p.until) {
-		p.value, err = read()
-		p.until = time.Now().Add(20 * time.Since(began))
+		if p.value, err = read(); err == nil {
+			p.until = time.Now().Add(20 * time.Since(began))
+		}
 	}
 	return p.value, err
 }
@@ -73,7 +78,8 @@ func (g *Gauge) Look(ctx context.Context) (err error) {
 	now := needs.Observation{}
 	now.Memory, now.Limit = g.Memory()
 	s, err := state.Read(g.Folder)
-	isQuiet := disk.Free == g.disk.Free || brake.IsFarFromFull(disk)
+	written := lastWrite(g.Folder) // Writes into free pages spend the budget too.
+	isQuiet := disk.Free == g.free && written.Equal(g.written) || brake.IsFarFromFull(disk)
 	isNewNeed := s.Needs.Memory == 0 && sizing.NearLimit(now.Memory, now.Limit)
 	if err != nil || isQuiet && !isNewNeed && time.Since(g.looked) < quietInterval {
 		return err
@@ -89,7 +95,7 @@ func (g *Gauge) Look(ctx context.Context) (err error) {
 	if _, err := chromadb.KeepsLog(ctx, db); err != nil { // A write would stop a server that is creating its tables.
 		return unlessUnready(err)
 	}
-	g.disk, g.looked = disk, time.Now()
+	g.free, g.written, g.looked = disk.Free, written, time.Now()
 	stored, next, err := g.planBrake(ctx, db, s, &now)
 	if err != nil {
 		return err
@@ -113,6 +119,15 @@ func (g *Gauge) Look(ctx context.Context) (err error) {
 	return errors.Join(writeErr, err)
 }
 
+// lastWrite to the WAL. Zero: there is none.
+func lastWrite(folder string) time.Time {
+	info, err := os.Stat(filepath.Join(folder, sqlite.Database+"-wal"))
+	if err != nil {
+		return time.Time{}
+	}
+	return info.ModTime()
+}
+
 func unlessUnready(err error) error {
 	if errors.Is(err, chromadb.ErrEmpty) || errors.Is(err, chromadb.ErrUnknownFormat) {
 		return nil
@@ -126,8 +141,12 @@ func (g *Gauge) planBrake(
 ) (stored, next brake.Budget, err error) {
 	at := brake.Situation{WasFull: !g.fullSince.IsZero() || s.Needs.Full, Now: time.Now()}
 	at.Disk, err = sqlite.Space(ctx, db)
-	if err == nil && !brake.IsFarFromFull(at.Disk) {
+	isNear := !brake.IsFarFromFull(at.Disk)
+	if err == nil && isNear {
 		at.Unsaved, err = g.unsaved.get(func() (int64, error) { return brake.Unsaved(ctx, db) })
+	}
+	if err == nil && isNear {
+		at.Tables, err = g.tables.get(func() (brake.Tables, error) { return brake.ReadTables(ctx, db) })
 	}
 	stored, readErr := brake.Read(ctx, db)
 	starts, startsErr := chromadb.Starts(ctx, db)

@@ -27,7 +27,11 @@ func prepareCapacity(
 	if err := errors.Join(spaceErr, unsavedErr, memoryErr, startsErr); err != nil {
 		return found, err
 	}
-	budget, full := brake.Plan(brake.Situation{Disk: disk, Unsaved: unsaved, Now: time.Now()})
+	at := brake.Situation{Disk: disk, Unsaved: unsaved, Now: time.Now()}
+	if !brake.IsFarFromFull(disk) {
+		at.Tables, _ = brake.ReadTables(ctx, db) // The agent beside the server tries again.
+	}
+	budget, full := brake.Plan(at)
 	found = needs.Next(found, needs.Observation{
 		Disk: disk, Unsaved: unsaved, Full: full, Memory: memory, Limit: options.MemoryLimit,
 	})
@@ -40,6 +44,15 @@ func prepareCapacity(
 	}
 	budget.Starts = 1
 	return found, brake.Write(ctx, db, budget, options.Name)
+}
+
+// NeedsWithoutCheck are those of a volume that could not be prepared. It can be too full even to open the database.
+func NeedsWithoutCheck(folder string) *v1alpha1.Needs {
+	disk, err := filesystem.Read(folder)
+	if err != nil || !disk.Exhausted() {
+		return nil
+	}
+	return new(needs.Next(v1alpha1.Needs{}, needs.Observation{Disk: disk, Full: true}))
 }
 
 // isShortForIndexes says whether the space outside the database is short.
