@@ -88,6 +88,12 @@ func (f *filling) addBatch() error {
 // fill the volume with four clients that do not pause, until the agent reports it as full.
 func (f *filling) fill() {
 	f.Helper()
+	defer func() {
+		if f.Failed() {
+			found := describe(f, f.agent)
+			f.Logf("%d bytes are free, and %d are left for new data", found.Free, *found.Room)
+		}
+	}()
 	f.await("a full volume", func() bool {
 		var clients sync.WaitGroup
 		errs := make([]error, 4)
@@ -151,9 +157,10 @@ func TestFullVolumeKeepsItsProtection(t *testing.T) {
 		f.awaitSaved()
 		f.wantBackups("FS") // The brake comes and goes without a new full backup.
 		f.restart()
-		if found := describe(t, f.agent); !report.Protected(found.Prepared.State) || !found.LogKept || f.addBatch() == nil {
-			t.Fatalf("after a restart: want the log, and no addition, got %+v", found)
+		if found := describe(t, f.agent); !report.Protected(found.Prepared.State) || !found.LogKept {
+			t.Fatalf("after a restart: want the log, got %+v", found)
 		}
+		f.fill() // The restart has freed the WAL.
 		f.wantKept(f.chroma)
 		f.mustSave(t, f.secret)
 		restored := t.TempDir()

@@ -122,9 +122,9 @@ var adviceTable = []struct {
 		{
 			reasons: reasons{finding.MemoryCannotGrow}, correct: runKubectl("delete quota memory"),
 			outside: "An administrator must change the quota, so the command only shows what needs the memory.",
-			provoke: inTurn(runKubectl("create quota memory --hard=limits.memory=800Mi"), setSpec(`maxMemory: 1Gi, resources: {limits: {memory: 350Mi}}`)),
+			provoke: inTurn(runKubectl("create quota memory --hard=limits.memory=800Mi"), setSpec(`maxMemory: 1Gi, resources: {limits: {memory: 280Mi}}`)),
 		},
-		{reasons: reasons{finding.MemoryAtCeiling}, provoke: setSpec(`maxMemory: 350Mi`)},
+		{reasons: reasons{finding.MemoryAtCeiling}, provoke: setSpec(`maxMemory: 280Mi`)},
 	}},
 	{"Backup", singlePatient, []advice{
 		{reasons: reasons{finding.BackupShrank}, provoke: inTurn(saveAll, loseMostRecords), afterwards: deleteCopy},

@@ -124,13 +124,3 @@ func Remove(ctx context.Context, db sqlite.Writer) error {
 	}
 	return db.Transaction(ctx, func() error { return db.Exec(ctx, script) })
 }
-
-// Unsaved returns the bytes that the indexes take when the server next saves them. Deletions make it save too.
-func Unsaved(ctx context.Context, db sqlite.Reader) (int64, error) {
-	const beyondVector = 250 // For the links. The ID is in the index's file three times.
-	return db.Number(ctx, `SELECT coalesce(sum((
-			SELECT sum(4 * coalesce(c.dimension, 0) + ? + 3 * length(id)) FROM embeddings_queue WHERE topic = ? || c.id
-			AND seq_id > coalesce((SELECT seq_id FROM max_seq_id WHERE segment_id = s.id), 0))), 0)
-		FROM collections c JOIN segments s ON s.collection = c.id AND s.scope = 'VECTOR'`,
-		beyondVector, (&chromadb.Collection{}).Topic())
-}

@@ -37,19 +37,20 @@ type Situation struct {
 // Plan returns the next budget, and whether the volume is full. The budget is the stored one unless that is far off,
 // because each write beside the server makes its requests wait.
 //
-// The budget reaches a little into the reserve. Otherwise the last batch of a client would be refused while the agent
-// still sees room, and nobody would report a full volume. The same margin keeps a full volume from changing back at once.
+// The budget reaches into the reserve. Otherwise the last batch of a client would be refused while the agent
+// still sees room, and nobody would report a full volume. Half of that margin keeps it from changing back at once.
 func Plan(s Situation) (next Budget, full bool) {
-	room, margin := Room(s.Disk, s.Unsaved), int64(reserve(s.Disk)/4)
+	room, margin := Room(s.Disk, s.Unsaved), int64(reserve(s.Disk)/2)
 	if IsFarFromFull(s.Disk) || s.Stored.Until.IsZero() && room > nearEnd {
 		return Budget{}, false
 	}
 	next = Budget{Bytes: room + margin, Batch: s.Tables.largestBatch(s.Disk), Until: s.Now.Add(lease).Truncate(time.Second)}
-	if full = room <= 0 || s.WasFull && room < margin; full {
+	if full = room <= 0 || s.WasFull && room < margin/2; full {
 		next.Bytes = 0
 	}
 	isFresh := s.Stored.Until.Sub(s.Now) > lease/2 && s.Stored.Until.Sub(s.Now) <= lease
-	isClose := s.Stored.Bytes >= next.Bytes*3/4 && s.Stored.Bytes <= next.Bytes+min(margin, next.Bytes/2)
+	isClose := s.Stored.Bytes >= max(next.Bytes*3/4, min(next.Bytes, margin)) &&
+		s.Stored.Bytes <= next.Bytes+min(margin, next.Bytes)/2
 	hasSameBatch := s.Stored.Batch >= next.Batch/2 && s.Stored.Batch <= next.Batch*9/8
 	if isFresh && isClose && hasSameBatch {
 		return s.Stored, full

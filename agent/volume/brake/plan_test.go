@@ -25,35 +25,38 @@ func TestPlan(t *testing.T) {
 		want Budget
 		full bool
 	}{
-		"Room":               {in: Situation{Disk: small(500, 0)}, want: Budget{Bytes: 425, Until: renewed}},
-		"UnsavedIndex":       {in: Situation{Disk: small(500, 0), Unsaved: 300}, want: Budget{Bytes: 125, Until: renewed}},
+		"Room":               {in: Situation{Disk: small(500, 0)}, want: Budget{Bytes: 450, Until: renewed}},
+		"UnsavedIndex":       {in: Situation{Disk: small(500, 0), Unsaved: 300}, want: Budget{Bytes: 150, Until: renewed}},
 		"Full":               {in: Situation{Disk: small(100, 0)}, want: Budget{Until: renewed}, full: true},
 		"FullAfterSave":      {in: Situation{Disk: small(500, 0), Unsaved: 400}, want: Budget{Until: renewed}, full: true},
 		"OnlyPagesAreFree":   {in: Situation{Disk: small(40, 600)}, want: Budget{Until: renewed}, full: true},
-		"PagesHelp":          {in: Situation{Disk: small(90, 600)}, want: Budget{Bytes: 145, Until: renewed}},
-		"DocumentsDeleted":   {in: Situation{Disk: small(75, 125), WasFull: true}, want: Budget{Bytes: 100, Until: renewed}},
+		"PagesHelp":          {in: Situation{Disk: small(90, 600)}, want: Budget{Bytes: 170, Until: renewed}},
+		"DocumentsDeleted":   {in: Situation{Disk: small(75, 125), WasFull: true}, want: Budget{Bytes: 125, Until: renewed}},
 		"HardlyAnyRoomAgain": {in: Situation{Disk: small(110, 0), WasFull: true}, want: Budget{Until: renewed}, full: true},
-		"RoomAgain":          {in: Situation{Disk: small(200, 0), WasFull: true}, want: Budget{Bytes: 125, Until: renewed}},
+		"RoomAgain":          {in: Situation{Disk: small(200, 0), WasFull: true}, want: Budget{Bytes: 150, Until: renewed}},
 		"StoredIsClose": {
 			in: Situation{Disk: small(500, 0), Stored: Budget{Bytes: 400, Until: fresh}}, want: Budget{Bytes: 400, Until: fresh},
 		},
+		"StoredIsBelowMargin": {
+			in: Situation{Disk: small(105, 0), Stored: Budget{Bytes: 45, Until: fresh}}, want: Budget{Bytes: 55, Until: renewed},
+		},
 		"StoredIsTooLarge": {
-			in: Situation{Disk: small(500, 0), Stored: Budget{Bytes: 500, Until: fresh}}, want: Budget{Bytes: 425, Until: renewed},
+			in: Situation{Disk: small(500, 0), Stored: Budget{Bytes: 500, Until: fresh}}, want: Budget{Bytes: 450, Until: renewed},
 		},
 		"StoredEndsSoon": {
-			in:   Situation{Disk: small(500, 0), Stored: Budget{Bytes: 425, Until: now.Add(time.Minute)}},
-			want: Budget{Bytes: 425, Until: renewed},
+			in:   Situation{Disk: small(500, 0), Stored: Budget{Bytes: 450, Until: now.Add(time.Minute)}},
+			want: Budget{Bytes: 450, Until: renewed},
 		},
 		"ClockWentBack": {
-			in:   Situation{Disk: small(500, 0), Stored: Budget{Bytes: 425, Until: now.Add(time.Hour)}},
-			want: Budget{Bytes: 425, Until: renewed},
+			in:   Situation{Disk: small(500, 0), Stored: Budget{Bytes: 450, Until: now.Add(time.Hour)}},
+			want: Budget{Bytes: 450, Until: renewed},
 		},
 		"FarFromFull": {in: Situation{Disk: large(9), Stored: Budget{Bytes: 1, Until: fresh}}},
 		"NotYetNear":  {in: Situation{Disk: large(7)}},
 		"StaysNear": {
-			in: Situation{Disk: large(7), Stored: Budget{Bytes: 1, Until: fresh}}, want: Budget{Bytes: 4 * gibibyte, Until: renewed},
+			in: Situation{Disk: large(7), Stored: Budget{Bytes: 1, Until: fresh}}, want: Budget{Bytes: 5 * gibibyte, Until: renewed},
 		},
-		"LargestReserve": {in: Situation{Disk: large(5)}, want: Budget{Bytes: 2 * gibibyte, Until: renewed}},
+		"LargestReserve": {in: Situation{Disk: large(5)}, want: Budget{Bytes: 3 * gibibyte, Until: renewed}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -107,7 +107,7 @@ func (g *Gauge) Look(ctx context.Context) (err error) {
 	}
 	if s.Needs.Memory > 0 { // The need lasts although the server has yet to load its indexes.
 		var estimate int64
-		estimate, err = g.memory.get(func() (int64, error) { return needs.Memory(ctx, db) })
+		estimate, err = g.memory.get(func() (int64, error) { return needs.MemoryBeyond(ctx, db, now.Limit) })
 		now.Memory = max(now.Memory, estimate)
 	}
 	if err == nil && (now.Full || sizing.NearLimit(now.Memory, now.Limit)) {

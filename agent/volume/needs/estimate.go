@@ -9,9 +9,9 @@ import (
 	"github.com/function-chroma/function-chroma/internal/sizing"
 )
 
-// Memory estimates what the server needs when it has loaded the indexes. It is quick, because it counts only the
-// records whose index is missing.
-func Memory(ctx context.Context, db sqlite.Reader) (int64, error) {
+// MemoryBeyond a limit estimates what the server needs when it has loaded the indexes. It is 0 within the limit, because
+// it can be twice the real use. It is quick, because it counts only the records whose index is missing.
+func MemoryBeyond(ctx context.Context, db sqlite.Reader, limit int64) (int64, error) {
 	total := int64(sizing.ServerMemory)
 	collections, err := chromadb.Collections(ctx, db)
 	for i := 0; i < len(collections) && err == nil; i++ {
@@ -23,6 +23,9 @@ func Memory(ctx context.Context, db sqlite.Reader) (int64, error) {
 		if c.Dimension > 0 {
 			total += sizing.IndexMemory(1, stored, stored*int64(c.Parameters.ElementSize()-sizing.LinkMemory))
 		}
+	}
+	if total <= limit {
+		return 0, err
 	}
 	return total, err
 }

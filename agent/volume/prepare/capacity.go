@@ -22,7 +22,7 @@ func prepareCapacity(
 ) (found v1alpha1.Needs, err error) {
 	disk, spaceErr := sqlite.Space(ctx, db)
 	unsaved, unsavedErr := brake.Unsaved(ctx, db)
-	memory, memoryErr := needs.Memory(ctx, db)
+	memory, memoryErr := needs.MemoryBeyond(ctx, db, options.MemoryLimit)
 	starts, startsErr := chromadb.Starts(ctx, db)
 	if err := errors.Join(spaceErr, unsavedErr, memoryErr, startsErr); err != nil {
 		return found, err
@@ -35,9 +35,9 @@ func prepareCapacity(
 	found = needs.Next(found, needs.Observation{
 		Disk: disk, Unsaved: unsaved, Full: full, Memory: memory, Limit: options.MemoryLimit,
 	})
-	if lacking > 0 {
+	if lacking > 0 || float64(unsaved) > disk.Free { // The server itself creates small indexes, even for a read.
 		found.IndexLacksRoom, found.FileSystem = true, int64(disk.Size)
-		found.Size = 2 * max(found.FileSystem, int64(disk.Size-disk.Free)+lacking)
+		found.Size = 2 * max(found.FileSystem, int64(disk.Size-disk.Free)+lacking+unsaved)
 	}
 	if starts == 0 || budget.Until.IsZero() { // Chroma 0.x lacks a table that the brake needs.
 		return found, nil

@@ -86,8 +86,10 @@ func (s Storage) finding(outcome Outcome, previous feature.Condition, now time.T
 	isBlocked := outcome.Storage != ""
 	isExpanding := !isBlocked && (s.Grows() || s.Capacity > 0 && s.Capacity < s.Request)
 	isStuck := previous.Duration(finding.VolumeGrowing, now) > expansionTime || previous.Reason == finding.VolumeCannotGrow
+	// The Pod is not ready then, as after a restore, so no client is refused.
+	awaitsIndexes := s.Needs.IndexLacksRoom && s.Ceiling > 0 && !isBlocked && (s.Grows() || s.HasOutgrown(s.Needs))
 	switch {
-	case s.Needs.Full:
+	case s.Needs.Full && !awaitsIndexes:
 		found.Reason = finding.VolumeFull
 		// The agent notices a larger volume a moment after the PVC has its size.
 		isExpanding = isExpanding || s.Needs.Size > 0 && s.Needs.Size <= s.Request
