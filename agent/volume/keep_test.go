@@ -1,12 +1,11 @@
 package volume_test
 
 import (
-	"errors"
 	"os"
 	"path/filepath"
 	"strings"
-	"sync"
 	"testing"
+	"time"
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
@@ -114,8 +113,8 @@ func TestFullVolumeRefusesOnlyAdditions(t *testing.T) {
 	must(t, err)
 	must(t, os.WriteFile(filepath.Join(folder, filler), make([]byte, int(disk.Free-disk.Size/12)), 0o600))
 	add := func() error {
-		gauge := keeper.Gauge{Folder: folder, Name: "apps/demo-1", State: &sync.Mutex{}, Memory: func() (_, _ int64) { return 0, 0 }}
-		must(t, errors.Join(keeper.Keep(t.Context(), folder), gauge.Look(t.Context())))
+		n.keep(time.Hour)
+		n.look()
 		return n.chroma.Add(t.Context(), n.collection, client.Records{IDs: []string{"new"}, Embeddings: [][]float32{{1, 2}}})
 	}
 	if err := add(); err == nil || !strings.Contains(err.Error(), "The volume apps/demo-1 has no room") {

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -124,6 +125,12 @@ func (n *nightly) keep(history time.Duration) {
 		}
 	}
 	must(n.t, k.Close())
+}
+
+// look at the free space, and set the brake.
+func (n *nightly) look() {
+	gauge := keeper.Gauge{Folder: n.folder, Name: "apps/demo-1", State: &sync.Mutex{}, Memory: func() (_, _ int64) { return 0, 0 }}
+	must(n.t, gauge.Look(n.t.Context()))
 }
 
 // nightAt returns the night whose documents a restore to a time has, and the number of misplaced writes.
@@ -261,6 +268,7 @@ func TestHistoryGivesWayFirst(t *testing.T) {
 	for range 20 {
 		n.write(1)
 		n.keep(time.Hour)
+		n.look()
 	}
 	want("after more writes than fit", v1alpha1.VolumeIntact, true)
 	if got := n.entries(); got < 5*nightlyRecords {
@@ -316,7 +324,6 @@ func TestFullVolumeIsProtectedAgain(t *testing.T) {
 			folder, occupy := smallVolume(t)
 			n := startNightly(t, folder, 2000)
 			n.write(12)
-			n.number(`DELETE FROM function_chroma_budget`) // That agent has no brake.
 			occupy()
 			n.number(`UPDATE embeddings_queue_config SET config_json_str = ?`, chromadb.SettingFor(true))
 			must(t, keeper.Keep(t.Context(), folder))

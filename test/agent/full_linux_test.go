@@ -226,7 +226,7 @@ func TestOtherDataFillsNoVolume(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			f, random := &filling{shipping: &shipping{fixture: newFixture(t, version)}}, rand.New(rand.NewPCG(1, 1))
-			mountSmall(t, f.folder, 120, 0)
+			mountSmall(t, f.folder, 200, 0)
 			f.fixture = f.start(0)
 			var ids []string
 			add := func() error {
@@ -277,7 +277,7 @@ func TestOtherDataFillsNoVolume(t *testing.T) {
 			if len(ids) == 0 {
 				return
 			}
-			for batch := range slices.Chunk(ids[:len(ids)/2], 20) {
+			for batch := range slices.Chunk(ids[:len(ids)/4], 20) {
 				must(t, f.chroma.Delete(t.Context(), f.collection, client.Selection{IDs: batch}))
 			}
 			f.await("a write, or a request to restart", func() bool { return add() == nil || f.needs().RestartFreesSpace })

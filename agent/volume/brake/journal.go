@@ -31,8 +31,8 @@ func ReadTables(ctx context.Context, db sqlite.Reader) (Tables, error) {
 // a deletion first enlarges the full-text index.
 func (t Tables) largestBatch(disk filesystem.Space) int64 {
 	const page, indexesOfRecord, unlimited = 4096, 2, math.MaxInt32
-	all, free := 1.3*float64(t.Size), 0.8*disk.Free
-	if all < free || t.Records == 0 {
+	all, free := 1.3*float64(t.Size), disk.Free/2 // A reader can keep the previous request in the WAL.
+	if all < 0.8*disk.Free || t.Records == 0 {
 		return unlimited
 	}
 	return max(1, int64(free/(all/float64(t.Records)+float64(page*(indexesOfRecord+t.Rows)))))

@@ -81,7 +81,7 @@ func TestLargestBatch(t *testing.T) {
 		want   int64
 	}{
 		"AllFit":      {documents, 12_000 * megabyte, math.MaxInt32},
-		"FullVolume":  {documents, 750 * megabyte, 12_133},
+		"FullVolume":  {documents, 750 * megabyte, 7583},
 		"NothingFree": {documents, 0, 1},
 		"NoRecords":   {Tables{Size: megabyte}, 0, math.MaxInt32},
 	}
