@@ -147,7 +147,6 @@ func (f *filling) awaitWrites() {
 }
 
 func TestFullVolumeKeepsItsProtection(t *testing.T) {
-	t.Parallel()
 	skip.Below(t, level.Merge)
 	withEachProduct(t, level.All, func(t *testing.T, version string) {
 		t.Helper()
@@ -225,6 +224,7 @@ func TestOtherDataFillsNoVolume(t *testing.T) {
 		"Collections": {records: 3, dimension: 1536, hasOwnCollections: true},
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			f, random := &filling{shipping: &shipping{fixture: newFixture(t, version)}}, rand.New(rand.NewPCG(1, 1))
 			mountSmall(t, f.folder, 200, 0)
 			f.fixture = f.start(0)
@@ -317,7 +317,7 @@ func TestRepairOnFullVolume(t *testing.T) {
 
 	must(t, os.RemoveAll(filepath.Dir(indexes[0])))
 	space := unix.Statfs_t{}
-	must(t, unix.Statfs(f.folder, &space), os.WriteFile(filepath.Join(f.folder, "other"), make([]byte, int64(space.Bavail)*space.Bsize-8<<20), 0o600)) //nolint:gosec // It is small.
+	must(t, unix.Statfs(f.folder, &space), os.WriteFile(filepath.Join(f.folder, "other"), make([]byte, int64(space.Bavail)*space.Bsize-8<<20), 0o600))
 	entries := func() int64 { return f.number(f.folder, `SELECT count(*) FROM embeddings_queue`) }
 	before := entries()
 	status, _ := prepare(t, f.folder, version)

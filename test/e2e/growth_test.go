@@ -45,7 +45,7 @@ func (p importPlan) collection(batch int) string {
 
 // batch of a number. The test cannot keep all of them in memory.
 func (p importPlan) batch(number int) (records client.Records) {
-	random := rand.New(rand.NewPCG(uint64(number), 0)) //nolint:gosec // It is not negative.
+	random := rand.New(rand.NewPCG(uint64(number), 0))
 	for i := range p.records {
 		vector := make([]float32, p.dimension)
 		for j := range vector {

@@ -191,6 +191,7 @@ func TestRestoreGrowsSmallVolume(t *testing.T) {
 	skip.Below(t, level.Merge)
 	for ceiling, want := range map[string]finding.Reason{"80Gi": finding.PodReady, "20Gi": finding.RestoreFailed, "": finding.RestoreFailed} {
 		t.Run(ceiling, func(t *testing.T) {
+			t.Parallel()
 			r := newRun(t, 7, realFunction)
 			r.switchBackup(nil)
 			r.spec.Spec.Backup.RestoreOnCreate = true
@@ -224,6 +225,7 @@ func TestPodThatIsTooSmallIsNeverReady(t *testing.T) {
 	skip.Below(t, level.Merge)
 	for ceiling, want := range map[string]finding.Reason{"8Gi": finding.Intact, "2Gi": finding.IndexNotBuilt, "": finding.IndexNotBuilt} {
 		t.Run(ceiling, func(t *testing.T) {
+			t.Parallel()
 			r := newRun(t, 7, realFunction)
 			r.Agent = func(types.UID, []string) (int32, string) {
 				if _, memory := r.sizes(); memory < 4*gibibyte {

@@ -16,8 +16,9 @@ type smallVolumeError struct {
 }
 
 func (e smallVolumeError) Error() string {
-	return fmt.Sprintf("The backup does not fit on the volume, which has %s. With its indexes, it needs a volume of about %s. "+
-		"Raise spec.storage.size, or spec.storage.maxSize.", words.Size(e.disk), words.Size(e.needs().Size))
+	return fmt.Sprintf("The backup does not fit on the volume, which has %s. "+
+		"With its indexes, it needs a volume of about %s. Raise spec.storage.size, or spec.storage.maxSize.",
+		words.Size(e.disk), words.Size(e.needs().Size))
 }
 
 // needs has room for indexes as large as the database, and leaves a third free.

@@ -44,7 +44,8 @@ func Plan(s Situation) (next Budget, full bool) {
 	if IsFarFromFull(s.Disk) || s.Stored.Until.IsZero() && room > nearEnd {
 		return Budget{}, false
 	}
-	next = Budget{Bytes: room + margin, Batch: s.Tables.largestBatch(s.Disk), Until: s.Now.Add(lease).Truncate(time.Second)}
+	until := s.Now.Add(lease).Truncate(time.Second)
+	next = Budget{Bytes: room + margin, Batch: s.Tables.largestBatch(s.Disk), Until: until}
 	if full = room <= 0 || s.WasFull && room < margin/2; full {
 		next.Bytes = 0
 	}

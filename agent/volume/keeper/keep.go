@@ -123,8 +123,8 @@ func releaseLog(ctx context.Context, db *sqlite.Running, s *state.State, certain
 	return db.Write(ctx, briefly(), func(db sqlite.Writer) error { return chromadb.SetPurge(ctx, db, true) })
 }
 
-// followDisk keeps the log, and says whether the state has changed. Only a server that already deletes its log may go on
-// with that while space is scarce: an earlier release has left such volumes.
+// followDisk keeps the log, and says whether the state has changed. Only a server that already deletes its log may
+// go on with that while space is scarce: an earlier release has left such volumes.
 func followDisk(ctx context.Context, db *sqlite.Running, next *state.State) (changed bool, err error) {
 	disk, err := sqlite.Space(ctx, db)
 	if err != nil {
@@ -165,8 +165,8 @@ func followDisk(ctx context.Context, db *sqlite.Running, next *state.State) (cha
 	return reported || changed, err
 }
 
-// keepAgain the log of a running server, and say whether the log is complete: the server has not written an index before, so it
-// has deleted nothing.
+// keepAgain the log of a running server, and say whether the log is complete: the server has not written an index
+// before, so it has deleted nothing.
 func keepAgain(ctx context.Context, db sqlite.Writer) (complete bool, err error) {
 	if err := chromadb.SetPurge(ctx, db, false); err != nil {
 		return false, err

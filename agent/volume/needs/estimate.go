@@ -9,8 +9,8 @@ import (
 	"github.com/function-chroma/function-chroma/internal/sizing"
 )
 
-// MemoryBeyond a limit estimates what the server needs when it has loaded the indexes. It is 0 within the limit, because
-// it can be twice the real use. It is quick, because it counts only the records whose index is missing.
+// MemoryBeyond a limit estimates what the server needs when it has loaded the indexes. It is 0 within the limit,
+// because it can be twice the real use. It is quick, because it counts only the records whose index is missing.
 func MemoryBeyond(ctx context.Context, db sqlite.Reader, limit int64) (int64, error) {
 	total := int64(sizing.ServerMemory)
 	collections, err := chromadb.Collections(ctx, db)
@@ -43,11 +43,12 @@ func Shrinkable(ctx context.Context, db sqlite.Reader) (found []chromadb.Collect
 	const fewest = 1000 // A new index has room for some vectors that it does not have yet.
 	collections, err := chromadb.Collections(ctx, db)
 	for i := 0; i < len(collections) && err == nil; i++ {
-		c, records := &collections[i], int64(0)
+		c := &collections[i]
 		stored := storedIn(db, c)
 		if stored < fewest {
 			continue
 		}
+		var records int64
 		records, err = recordsIn(ctx, db, c)
 		if deleted := stored - records; err == nil && deleted >= stored/5 {
 			found, bytes = append(found, *c), bytes+deleted*int64(c.Parameters.ElementSize())

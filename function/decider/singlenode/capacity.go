@@ -33,7 +33,8 @@ func memoryLimitIn(spec chroma.ChromaSpec) int64 {
 
 // grownResources of a Chroma that still has its status.
 func grownResources(of *chroma.Chroma) *chroma.Resources {
-	limit := growth.Limit(memoryLimitIn(of.Spec), growth.Bytes(of.Spec.MaxMemory), ptr.Deref(of.Status.Sizes, chroma.Sizes{}))
+	sizes := ptr.Deref(of.Status.Sizes, chroma.Sizes{})
+	limit := growth.Limit(memoryLimitIn(of.Spec), growth.Bytes(of.Spec.MaxMemory), sizes)
 	return growth.WithLimit(of.Spec.Resources, limit)
 }
 
@@ -46,7 +47,8 @@ func (p *serverPod) needs() *chroma.Needs {
 		return cmp.Or(p.report.Needs, &chroma.Needs{})
 	}
 	restore := cmp.Or(statusOf(p.Status.InitContainerStatuses, objects.Restore), &corev1.ContainerStatus{})
-	return agentreport.ReadRestore(ptr.Deref(protocol.Terminated(*restore), corev1.ContainerStateTerminated{}).Message).Needs
+	end := ptr.Deref(protocol.Terminated(*restore), corev1.ContainerStateTerminated{})
+	return agentreport.ReadRestore(end.Message).Needs
 }
 
 // memoryLimit of the server in the Pod.

@@ -112,7 +112,8 @@ func (a assessment) keep() podPlan {
 		a.pod.mountState(a.answers, a.Now), a.filling.progress, a.accessState(), a.pod.serverState(a.Now),
 	)}
 	if plan.server.Reason == finding.PodReady && a.awaitsGrowth() {
-		plan.server = finding.New(finding.PodStarting, nil).Adding("The indexes need more memory or space, which grows first.")
+		plan.server = finding.New(finding.PodStarting, nil).
+			Adding("The indexes need more memory or space, which grows first.")
 	}
 	if compacting := a.compaction.Running(); !compacting.None() && plan.server.Reason == finding.PodStarting {
 		plan.server.Detail = compacting.Text()

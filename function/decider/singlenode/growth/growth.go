@@ -73,7 +73,8 @@ func Decide(of feature.Input, in Input, outcome Outcome) (feature.Result, Rememb
 	var ofCleanup finding.Finding
 	switch {
 	case outcome.Restarts && !in.Memory.Needs.RestartBuildsIndex:
-		next.Cleanup, ofCleanup = new(metav1.NewTime(in.Now.Truncate(time.Second))), finding.New(finding.FreeingDeletedData, nil)
+		next.Cleanup = new(metav1.NewTime(in.Now.Truncate(time.Second)))
+		ofCleanup = finding.New(finding.FreeingDeletedData, nil)
 	case !in.mayCleanUp():
 		next.Cleanup = in.Cleanup
 	}
@@ -94,8 +95,9 @@ func Decide(of feature.Input, in Input, outcome Outcome) (feature.Result, Rememb
 // worst of the findings. Refused writes come before a kill, and both before the warnings and the waits.
 func worst(all ...finding.Finding) finding.Finding {
 	for _, why := range []finding.Reason{
-		finding.FreeingDeletedData, finding.VolumeFull, finding.RecentlyKilled, finding.MemoryCannotGrow, finding.VolumeCannotGrow,
-		finding.MemoryAtCeiling, finding.VolumeAtCeiling, finding.MemoryGrowing, finding.VolumeGrowing,
+		finding.FreeingDeletedData, finding.VolumeFull, finding.RecentlyKilled,
+		finding.MemoryCannotGrow, finding.VolumeCannotGrow, finding.MemoryAtCeiling, finding.VolumeAtCeiling,
+		finding.MemoryGrowing, finding.VolumeGrowing,
 	} {
 		for _, found := range all {
 			if found.Reason == why {

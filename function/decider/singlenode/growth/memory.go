@@ -143,15 +143,19 @@ func (in Input) decideMemory(outcome Outcome) (Remembered, finding.Finding) {
 	if limit > m.Spec {
 		next.Sizes.Memory = Quantity(limit)
 	}
-	found := finding.Finding{Facts: finding.Facts{"limit": Quantity(limit).String(), "more-memory": Quantity(m.Enough()).String()}}
+	found := finding.Finding{Facts: finding.Facts{
+		"limit": Quantity(limit).String(), "more-memory": Quantity(m.Enough()).String(),
+	}}
 	found.Facts.Set(finding.HasCeiling, m.Ceiling > 0)
 	switch refused := next.Sizes.RefusedMemory; {
 	case next.Sizes.PreviousMemory != nil, wanted > 0 && !outcome.MemoryChecked:
 		found.Reason = finding.MemoryGrowing
 	case refused != nil:
-		found.Reason, found.Detail, found.Facts["more-memory"] = finding.MemoryCannotGrow, refused.Message, refused.Limit.String()
+		found.Reason, found.Detail = finding.MemoryCannotGrow, refused.Message
+		found.Facts["more-memory"] = refused.Limit.String()
 	case wanted > 0:
-		found.Reason, found.Detail, found.Facts["more-memory"] = finding.MemoryCannotGrow, outcome.Memory, Quantity(wanted).String()
+		found.Reason, found.Detail = finding.MemoryCannotGrow, outcome.Memory
+		found.Facts["more-memory"] = Quantity(wanted).String()
 	case next.Kill != nil:
 		found.Reason, found.Facts["time"] = finding.RecentlyKilled, next.Kill.Time.UTC().Format(time.RFC3339)
 	case in.lacksMemory() && m.Ceiling > 0:
