@@ -1,12 +1,15 @@
 package copying
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"time"
 
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/internal/sizing"
 	"github.com/function-chroma/function-chroma/internal/transfer"
 	"github.com/function-chroma/function-chroma/plugin/job/tenants"
@@ -21,9 +24,9 @@ type knownTenants struct {
 }
 
 // leftOut returns the tenants that the user has not chosen. Without a choice, the report has the default.
-func (k knownTenants) leftOut(chosen []string, report transfer.Report) []string {
+func (k knownTenants) leftOut(chosen []string, copied transfer.Report) []string {
 	return slices.DeleteFunc(slices.Clone(k.all), func(name string) bool {
-		return slices.Contains(chosen, name) || slices.Contains(report.Tenants, name)
+		return slices.Contains(chosen, name) || slices.Contains(copied.Tenants, name)
 	})
 }
 
@@ -46,18 +49,21 @@ func (o *options) listTenants(ctx context.Context) (known knownTenants) {
 	return known
 }
 
-// reportedDamage is what the condition DataIntact says against a named Chroma.
+// reportedDamage is what the status of a named Chroma says against its data.
 func reportedDamage(view *live.View) (found transfer.Suspicion) {
 	if view == nil {
 		return found
 	}
-	reason := finding.Reason(live.ConditionOf(view.XR, string(finding.DataIntact)).Reason)
-	ofIndexes := reason == finding.IndexDamaged || reason == finding.IndexNotBuilt || reason == finding.IndexLacksRoom
-	if ofIndexes || reason == finding.DatabaseDamaged || reason == finding.DataMissing || reason == finding.ServerStalled {
-		found.Cause = "its condition DataIntact reports " + string(reason)
+	worst, volume := finding.NoDamage, cmp.Or(view.Chroma.Status.Volume, &chroma.VolumeStatus{})
+	for _, condition := range live.Conditions(view.XR) {
+		if damage := finding.Damages()[finding.Reason(condition.Reason)]; damage > worst {
+			worst, found.Cause = damage, "its condition "+condition.Type+" reports "+condition.Reason
+		}
 	}
-	volume := view.Chroma.Status.Volume
-	if ofIndexes && volume != nil && !slices.Contains(volume.Collections, "…") { // A shortened list can hide any name.
+	switch {
+	case report.HasSuspectVectors(*volume):
+		found.Cause = cmp.Or(found.Cause, "its agent reports that vectors can be old or torn")
+	case worst == finding.DamagedCollections && !slices.Contains(volume.Collections, "…"): // A cut list hides names.
 		found.Collections = volume.Collections
 	}
 	return found
