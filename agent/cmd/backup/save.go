@@ -131,6 +131,9 @@ func (s saver) upload(ctx context.Context, draft *catalog.Draft) (id string, sav
 	}
 	fmt.Fprintf(s.log, "Reading the backup %.8s back from the store.\n", id)
 	readErr := s.repo.ReadBack(ctx, id, s.folder, draft)
+	if readErr != nil && ctx.Err() == nil { // The retention of another Chroma can have moved the data meanwhile.
+		readErr = s.repo.ReadBack(ctx, id, s.folder, draft)
+	}
 	if readErr == nil {
 		return id, false, nil
 	}
