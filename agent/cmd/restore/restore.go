@@ -156,7 +156,9 @@ func (r Restore) restoreAt(
 }
 
 func choiceOf(of, snapshot string, before *time.Time) catalog.Choice {
-	choice := catalog.Choice{Of: of, Snapshot: snapshot}
+	// The ID of a restore begins with the UID of its Chroma, whose own backups come first, as they do for the plugin.
+	owner, _, _ := strings.Cut(os.Getenv(arguments.VariableRestoreID), "/")
+	choice := catalog.Choice{Of: of, Snapshot: snapshot, Owner: owner}
 	if before != nil {
 		choice.Before = *before
 	}
