@@ -6490,7 +6490,7 @@ spec:
                   confirmedLoss:
                     description: |-
                       ConfirmedLoss is the ID of the earlier backup whose loss a user has confirmed with this backup. In a list, it
-                      marks the first backup of a replaced volume.
+                      marks the first backup of a replaced volume, and each backup that is empty on purpose.
                     type: string
                   continues:
                     description: Continues is the ID of a full backup. This backup
@@ -6583,6 +6583,10 @@ spec:
                     description: Records of all collections.
                     format: int64
                     type: integer
+                  replacement:
+                    description: Replacement is the ID of the last restore that had
+                      replaced the volume when this backup began.
+                    type: string
                   repositoryDamage:
                     description: RepositoryDamage is what restic check reported after
                       this backup. Older backups may not restore.
@@ -6867,7 +6871,7 @@ spec:
                   confirmedLoss:
                     description: |-
                       ConfirmedLoss is the ID of the earlier backup whose loss a user has confirmed with this backup. In a list, it
-                      marks the first backup of a replaced volume.
+                      marks the first backup of a replaced volume, and each backup that is empty on purpose.
                     type: string
                   continues:
                     description: Continues is the ID of a full backup. This backup
@@ -6960,6 +6964,10 @@ spec:
                     description: Records of all collections.
                     format: int64
                     type: integer
+                  replacement:
+                    description: Replacement is the ID of the last restore that had
+                      replaced the volume when this backup began.
+                    type: string
                   repositoryDamage:
                     description: RepositoryDamage is what restic check reported after
                       this backup. Older backups may not restore.

@@ -6498,7 +6498,7 @@ spec:
                   confirmedLoss:
                     description: |-
                       ConfirmedLoss is the ID of the earlier backup whose loss a user has confirmed with this backup. In a list, it
-                      marks the first backup of a replaced volume.
+                      marks the first backup of a replaced volume, and each backup that is empty on purpose.
                     type: string
                   continues:
                     description: Continues is the ID of a full backup. This backup
@@ -6591,6 +6591,10 @@ spec:
                     description: Records of all collections.
                     format: int64
                     type: integer
+                  replacement:
+                    description: Replacement is the ID of the last restore that had
+                      replaced the volume when this backup began.
+                    type: string
                   repositoryDamage:
                     description: RepositoryDamage is what restic check reported after
                       this backup. Older backups may not restore.
@@ -6875,7 +6879,7 @@ spec:
                   confirmedLoss:
                     description: |-
                       ConfirmedLoss is the ID of the earlier backup whose loss a user has confirmed with this backup. In a list, it
-                      marks the first backup of a replaced volume.
+                      marks the first backup of a replaced volume, and each backup that is empty on purpose.
                     type: string
                   continues:
                     description: Continues is the ID of a full backup. This backup
@@ -6968,6 +6972,10 @@ spec:
                     description: Records of all collections.
                     format: int64
                     type: integer
+                  replacement:
+                    description: Replacement is the ID of the last restore that had
+                      replaced the volume when this backup began.
+                    type: string
                   repositoryDamage:
                     description: RepositoryDamage is what restic check reported after
                       this backup. Older backups may not restore.

@@ -43,6 +43,8 @@ type Backup struct {
 	branch branch
 	// isDeclared says that the backup begins its branch: a user has chosen this data.
 	isDeclared bool
+	// isMeantEmpty says that a user has chosen or confirmed the lack of records, with this backup or an earlier one.
+	isMeantEmpty bool
 	// hasCount tells an empty backup from one whose records nobody has counted.
 	hasCount bool
 	// recordedLosses has the values of tagLoss. Empty: they follow from the earlier backups.
@@ -113,10 +115,12 @@ func (b Backup) Full() *Backup {
 
 func (b Backup) isComplete() bool { return len(b.Incomplete) == 0 }
 
+func (b Backup) hasRecords() bool { return b.Records > 0 }
+
 // isEmpty is false for steps that have deleted all records: unlike a full backup, they cannot come from a new volume.
-// It is also false for the data that a user has chosen.
+// It is also false for the data that a user has chosen or confirmed.
 func (b Backup) isEmpty() bool {
-	return b.hasCount && b.Records == 0 && !b.isDeclared &&
+	return b.hasCount && b.Records == 0 && !b.isMeantEmpty &&
 		(b.Steps == nil || b.Steps.Full != nil && b.Steps.Full.isEmpty())
 }
 

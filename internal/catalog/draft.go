@@ -67,6 +67,8 @@ func (c Catalog) Draft(request Request, has Contents, now time.Time) Draft {
 		}
 	}
 	d.confirm(request.ConfirmLoss)
+	staysEmpty := found && last.Records == 0 && last.Full().isMeantEmpty
+	d.isMeantEmpty = has.Records == 0 && (d.isDeclared || d.confirmed != "" || staysEmpty)
 	if len(c.unreadable) == 0 { // Otherwise the larger backup can be the unreadable one.
 		d.recordedLosses = d.losses.tags()
 	}
@@ -119,7 +121,7 @@ func (d *Draft) Status(id string) v1alpha1.BackupStatus {
 	saved := d.Backup
 	saved.ID = id
 	status := saved.status()
-	status.ConfirmedLoss = d.confirmedID
+	status.ConfirmedLoss, status.Replacement = d.confirmedID, d.branch.id
 	status.Loss, status.Message = d.losses.warning(saved)
 	// An object that has started empty can have grown too fast for a loss.
 	if status.Loss == nil && d.confirmedID == "" && d.larger != nil {

@@ -31,7 +31,7 @@ func (c Catalog) List(of, id string) ([]v1alpha1.BackupStatus, error) {
 	for i, b := range all {
 		status := b.status()
 		status.OwnerUID, status.RepositoryDamage = b.UID, doubt
-		if b.isDeclared && i > 0 {
+		if (b.isDeclared || b.isMeantEmpty) && i > 0 {
 			status.ConfirmedLoss = all[i-1].ID
 		}
 		switch {
@@ -79,7 +79,7 @@ func FromList(of string, list []v1alpha1.BackupStatus) Catalog {
 			ID:       status.Snapshot, Of: of, UID: status.OwnerUID, Time: status.Time.Time,
 			chain: cmp.Or(status.Continues, status.Snapshot), place: place{byClock: true},
 			hasCount:   status.Image != "", // A user's own snapshot has neither.
-			isDeclared: status.ConfirmedLoss != "",
+			isDeclared: status.ConfirmedLoss != "", isMeantEmpty: status.ConfirmedLoss != "" && status.Records == 0,
 		}
 		if status.Method == v1alpha1.BackupThroughAPI {
 			b.Format = FormatOfRecords()

@@ -107,7 +107,7 @@ func previous(earlier []Backup, uid string) (_ Backup, found bool) {
 	if own, found := lastWhere(earlier, func(b Backup) bool { return b.isComparable() && b.UID == uid }); found {
 		return own, true
 	}
-	return lastWhere(earlier, func(b Backup) bool { return b.isComparable() && (b.mostRecords() > 0 || b.isDeclared) })
+	return lastWhere(earlier, func(b Backup) bool { return b.isComparable() && (b.mostRecords() > 0 || b.isMeantEmpty) })
 }
 
 // lastFull returns the last full backup of the same object, up to a comparable backup.

@@ -78,8 +78,18 @@ func (c Catalog) Retain(saved Backup, keep map[string]int) Verdicts {
 	r.policy = keptByPolicy(append(earlier, saved), keep)
 	r.abandoned = c.abandonedChains(saved, agreedTime(earlier, saved))
 	var verdicts Verdicts
+	ends := map[string]Backup{}
+	for _, b := range c.byName[saved.Of] {
+		if b.Steps != nil {
+			ends[b.chain] = b
+		}
+	}
 	for _, b := range slices.Backward(where(c.byName[saved.Of], inSeries)) {
-		reason := r.judge(b, c.WithSteps(b))
+		end, hasSteps := ends[b.chain]
+		if !hasSteps {
+			end = b
+		}
+		reason := r.judge(b, end)
 		if b.ID == saved.ID || b.Steps == nil && !reason.Deletes() && reason != KeptAsNewest {
 			r.kept = append(r.kept, b)
 		}

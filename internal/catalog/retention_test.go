@@ -1,8 +1,11 @@
 package catalog
 
 import (
+	"fmt"
 	"slices"
+	"strconv"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -62,5 +65,28 @@ func TestRepeatedSteps(t *testing.T) {
 	}
 	if diff := cmp.Diff(map[string][]string{"Own": {"a2"}, "OtherObject": nil, "IncompleteListing": nil}, got); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
+	}
+}
+
+// The time for each backup must not grow with their number.
+func BenchmarkRetain(b *testing.B) {
+	for _, count := range []int{1000, 10_000} {
+		b.Run(strconv.Itoa(count), func(b *testing.B) {
+			listing, began := Listing{}, time.Unix(1_800_000_000, 0)
+			for i := range count {
+				at := began.Add(time.Duration(i) * time.Hour)
+				one := Backup{
+					Contents: Contents{Records: 100, Copied: at}, Of: "apps/demo", UID: "u", Time: at,
+					place: place{order: at, after: at.Add(-time.Hour)}, recordedLosses: []string{noLoss},
+				}.snapshot()
+				one.ID = fmt.Sprintf("%016x", uint64(i+1)*0x9e3779b97f4a7c15)
+				listing.Snapshots = append(listing.Snapshots, one)
+			}
+			for b.Loop() {
+				all := New(listing)
+				all.Retain(all.Backups("apps/demo")[count-1], nil)
+			}
+			b.ReportMetric(float64(b.Elapsed().Microseconds())/float64(b.N*count), "µs/backup")
+		})
 	}
 }

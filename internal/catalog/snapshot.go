@@ -70,6 +70,7 @@ const (
 	tagInterim     = "interim"
 	tagLostAgent   = "lost-agent"
 	tagConfirmed   = "confirmed"
+	tagMeantEmpty  = "meant-empty"
 	// tagIncomplete appears once for each incomplete collection.
 	tagIncomplete = "incomplete"
 	// tagAgent appears once for each agent of Vald, with NAME:COUNT.
@@ -96,6 +97,9 @@ func (b Backup) snapshot() Snapshot {
 	}
 	if b.isDeclared {
 		tags = append(tags, tagDeclared)
+	}
+	if b.isMeantEmpty {
+		tags = append(tags, tagMeantEmpty)
 	}
 	for _, loss := range b.recordedLosses {
 		tags = append(tags, tag(tagLoss, loss))
@@ -152,6 +156,8 @@ func (s Snapshot) backup() Backup {
 		branch: s.branch(), isDeclared: slices.Contains(s.Tags, tagDeclared),
 		origin: arguments.ParseOrigin(s.text(tagOrigin)),
 	}
+	// Earlier releases wrote only the first two tags.
+	b.isMeantEmpty = b.Records == 0 && (b.isDeclared || b.confirmed != "" || slices.Contains(s.Tags, tagMeantEmpty))
 	b.Time = cmp.Or(b.Copied, s.Time)
 	b.place = s.place(b.Time)
 	if in == seriesIncomplete && b.isComplete() {

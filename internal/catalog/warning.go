@@ -77,6 +77,10 @@ func (c Catalog) Warnings(restored Backup) (warnings []string) {
 	if len(newer) > 0 && len(where(newer, Backup.isEmpty)) == len(newer) { // The deletion can have been on purpose.
 		warnings = append(warnings, fmt.Sprintf("Warning: the newest backup, %.8s, has no records.", newer[len(newer)-1].ID))
 	}
+	if last, exists := lastWhere(c.after(restored), Backup.hasRecords); exists && !last.isComplete() {
+		warnings = append(warnings, fmt.Sprintf("Warning: the later backup %.8s from %s is incomplete, and has %s. "+
+			"To restore it instead, name its ID.", last.ID, coverage.Text(last.Time), words.Count(last.Records, "record")))
+	}
 	if loss, text := c.LossesAt(restored).warning(restored); loss != nil {
 		warnings = append(warnings, "Warning: an earlier backup can have records that this one lacks. "+text)
 	}

@@ -155,9 +155,12 @@ type BackupStatus struct {
 	// +optional
 	Loss *BackupLoss `json:"loss,omitempty"`
 	// ConfirmedLoss is the ID of the earlier backup whose loss a user has confirmed with this backup. In a list, it
-	// marks the first backup of a replaced volume.
+	// marks the first backup of a replaced volume, and each backup that is empty on purpose.
 	// +optional
 	ConfirmedLoss string `json:"confirmedLoss,omitempty"`
+	// Replacement is the ID of the last restore that had replaced the volume when this backup began.
+	// +optional
+	Replacement string `json:"replacement,omitempty"`
 	// Agents of Vald with the numbers of their vectors, by the name of the Pod. Of very many agents, some are left out.
 	// +optional
 	// +mapType=atomic

@@ -40,6 +40,7 @@ func (b Backups) planReplacementJob(server Server) protocol.Resource {
 const replacementStartTimeout = 15 * time.Minute
 
 // Replacement says how far the backup after the last restore is. That restore and the last backup can be nil.
+// A backup must name the restore, because one of the old volume can have a later time.
 func (b Backups) Replacement(
 	state protocol.State, restore *chroma.RestoreStatus, saved *chroma.BackupStatus,
 ) chroma.ReplacementState {
@@ -48,7 +49,7 @@ func (b Backups) Replacement(
 	}
 	runs := func(pod corev1.Pod) bool { return works(pod) && pod.Status.Phase == corev1.PodRunning }
 	switch ofJob := b.replacementOfJob(state); {
-	case saved != nil && saved.Time.After(restore.Time.Time) && !isAhead(saved, state.Now):
+	case saved != nil && saved.Replacement != "" && saved.Replacement == restore.ID:
 		return chroma.ReplacementBackedUp
 	case ofJob == chroma.ReplacementBackingUp && state.Now.Sub(restore.Time.Time) > replacementStartTimeout &&
 		!slices.ContainsFunc(b.pods, runs):
