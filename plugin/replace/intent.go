@@ -71,12 +71,10 @@ const (
 	Chosen
 	// PVCDeleted means that the function does the rest.
 	PVCDeleted
-	// Ended means that only the result was not printed.
-	Ended
 )
 
-// Stage of a command on a single node. at is the time that the command means now, and can be nil.
-func (i Intent) Stage(command string, at *metav1.Time, v *live.View) Stage {
+// Stage of a command on a single node. After a finished replacement, the same command is a new one.
+func (i Intent) Stage(command string, v *live.View) Stage {
 	last, isPending := v.Restore(), v.PendingRestore() != nil
 	switch {
 	case i.Command != command:
@@ -84,8 +82,6 @@ func (i Intent) Stage(command string, at *metav1.Time, v *live.View) Stage {
 	case i.ID == v.NextRestoreID() && (isPending || isUnchangedSince(v, i.Time)):
 		return Chosen
 	case last == nil, last.ID != i.ID, isPending:
-		return NotBegun
-	case last.Phase == chroma.RestoreSucceeded && at != nil && at.After(last.Time.Time): // It undoes a later mistake.
 		return NotBegun
 	}
 	return i.stageOfAnswered(v, last)
@@ -104,8 +100,6 @@ func (i Intent) stageOfAnswered(v *live.View, last *chroma.RestoreStatus) Stage 
 		return Chosen
 	case last.Runs(), last.AwaitsBackup():
 		return PVCDeleted
-	case last.Phase == chroma.RestoreSucceeded && isUnchangedSince(v, last.Time):
-		return Ended
 	}
 	return NotBegun
 }

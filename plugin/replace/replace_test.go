@@ -68,12 +68,12 @@ func TestStageAndLastWrites(t *testing.T) {
 		edit func(*scene)
 		want result
 	}{
-		"Ended":        {steps, result{Ended, SavedByStep}},
-		"DelayedSteps": {func(s *scene) { s.has(finding.ContinuousBackupReady, finding.ContinuousDelayed) }, result{Ended, SavedByBackup}},
+		"Ended":        {steps, result{NotBegun, SavedByStep}},
+		"DelayedSteps": {func(s *scene) { s.has(finding.ContinuousBackupReady, finding.ContinuousDelayed) }, result{NotBegun, SavedByBackup}},
 		"Hibernated": {func(s *scene) {
 			s.Spec.Hibernate, s.serves = true, false
 			s.has(finding.ContinuousBackupReady, finding.ContinuousPaused)
-		}, result{Ended, SavedAlready}},
+		}, result{NotBegun, SavedAlready}},
 		"NextDay":      {func(s *scene) { s.age = intentLifetime }, result{NotBegun, SavedByBackup}},
 		"StuckSince":   {func(s *scene) { s.serves = false }, result{NotBegun, NoServer}},
 		"DamagedSince": {func(s *scene) { steps(s); s.has(finding.DataIntact, finding.DatabaseDamaged) }, result{NotBegun, Damaged}},
@@ -90,20 +90,9 @@ func TestStageAndLastWrites(t *testing.T) {
 		"NewPVCLost": {func(s *scene) { fills(s); s.hasPVC, s.serves = false, false }, result{NotBegun, NoServer}},
 	} {
 		v := viewAfter(tc.edit)
-		got := result{Intent{Command: "same", ID: "1", LostPVC: "old"}.Stage("same", nil, v), LastWritesOf(v)}
+		got := result{Intent{Command: "same", ID: "1", LostPVC: "old"}.Stage("same", v), LastWritesOf(v)}
 		if diff := cmp.Diff(tc.want, got); diff != "" {
 			t.Errorf("%s: -want, +got:\n%s", name, diff)
-		}
-	}
-}
-
-// --at 10m is the same command each time, but can mean a time after the end of the last replacement.
-func TestLaterTimeBeginsNewReplacement(t *testing.T) {
-	v := viewAfter(func(*scene) {})
-	for sinceEnd, want := range map[time.Duration]Stage{-time.Minute: Ended, time.Minute: NotBegun} {
-		at := metav1.NewTime(v.Restore().Time.Add(sinceEnd))
-		if got := (Intent{Command: "same", ID: "1", LostPVC: "old"}).Stage("same", &at, v); got != want {
-			t.Errorf("%s after the end: want the stage %d, got %d", sinceEnd, want, got)
 		}
 	}
 }

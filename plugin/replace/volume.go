@@ -3,6 +3,7 @@
 package replace
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -136,16 +137,37 @@ func ReturnCommand(of *unstructured.Unstructured, pv string) string {
 	return "kubectl chroma volume accept " + change.Arguments(of) + " --volume " + pv
 }
 
-// Advice says how to return to the retained volume of a Chroma, and how to free its disk. It can be empty.
-func (v Volume) Advice(of *unstructured.Unstructured) string {
+// ReturnAdvice says how to return to the retained volume of a Chroma. It can be empty.
+func (v Volume) ReturnAdvice(of *unstructured.Unstructured) string {
 	if v.PV == nil || v.isDeleted() {
 		return ""
 	}
-	// Deleting a retained PersistentVolume leaves its disk. Only a provisioner deletes both.
-	free := "To delete it and its disk later:\n  " + v.policyCommand(corev1.PersistentVolumeReclaimDelete)
-	if v.IsStatic() {
-		free = "To delete it later, erase its disk yourself, and run:\n" +
-			"  kubectl delete pv " + v.PV.GetName()
+	return fmt.Sprintf("The old volume is retained. To return to it:\n  %s\n", ReturnCommand(of, v.PV.GetName()))
+}
+
+// DeletionAdvice says how to free the disk of a retained volume, if that is known to differ from the one in use. Some
+// provisioners name the folder after the PVC, so that both volumes have the same one. The advice can be empty.
+func (v Volume) DeletionAdvice(inUse Volume) string {
+	switch {
+	case v.PV == nil, v.isDeleted():
+		return ""
+	case v.storage() == "" || inUse.storage() == "":
+		return "Before you delete the old volume, check that the Chroma does not use the same disk or folder.\n"
+	case v.storage() == inUse.storage():
+		return fmt.Sprintf("Warning: do not delete PersistentVolume %s. It has the same storage as "+
+			"the volume in use (%s), so it is no copy, and its deletion can delete the live data.\n",
+			v.PV.GetName(), v.storage())
+	case v.IsStatic():
+		return "To delete the old volume later, erase its disk yourself, and run:\n" +
+			"  kubectl delete pv " + v.PV.GetName() + "\n"
 	}
-	return fmt.Sprintf("The old volume is retained. To return to it:\n  %s\n%s\n", ReturnCommand(of, v.PV.GetName()), free)
+	// Deleting a retained PersistentVolume leaves its disk. Only a provisioner deletes both.
+	return "To delete the old volume and its disk later:\n  " +
+		v.policyCommand(corev1.PersistentVolumeReclaimDelete) + "\n"
+}
+
+// storage names the disk or the folder of a volume. Empty: it is unknown.
+func (v Volume) storage() string {
+	field := func(path ...string) string { return live.Text(v.PV, append([]string{"spec"}, path...)...) }
+	return cmp.Or(field("csi", "volumeHandle"), field("local", "path"), field("hostPath", "path"), field("nfs", "path"))
 }

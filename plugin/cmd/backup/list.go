@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -33,8 +34,8 @@ a full backup with its steps has a row and an ID of its own, and the time of the
 METHOD is Files for a backup of a volume, and API for records that were read from the server. COVERS has the times that
 restore --at can reach with a backup of files. With a dash, only a restore can find them out.
 
-PROVEN is when the backup was read back from the store. Only the last result is kept, so it is unknown for earlier
-backups. A backup with steps has a dash, because steps are not read back.`,
+PROVEN is when the last backup was read back from the store. The list of one object lacks this column, because only
+the last result is kept.`,
 		Example: `  kubectl chroma backup list -A
   kubectl chroma backup list demo`,
 		Args: factory.Arguments(0, 1, "at most one name"),
@@ -68,7 +69,8 @@ func printLast(ctx context.Context, f factory.Factory, client *cluster.Client, n
 		return err
 	}
 	list := newDocument()
-	rows := [][]terminal.Cell{terminal.Plain(append([]string{"NAMESPACE", "NAME", "SCHEDULE"}, header()...)...)}
+	rows := [][]terminal.Cell{terminal.Plain(
+		slices.Concat([]string{"NAMESPACE", "NAME", "SCHEDULE"}, header(), []string{"PROVEN"})...)}
 	for _, object := range append(found, releases...) {
 		of, last := backups.OwnerOf(object), live.BackupsOf(object)
 		if last == (live.Backups{}) {
@@ -107,7 +109,7 @@ func newDocument() v1.BackupList {
 }
 
 func header() []string {
-	return []string{"BACKUP", "TIME", "IMAGE", "METHOD", "CONTENTS", "COVERS", "PROVEN"}
+	return []string{"BACKUP", "TIME", "IMAGE", "METHOD", "CONTENTS", "COVERS"}
 }
 
 // proofColumn says when a backup was proven. Nil: there is none.

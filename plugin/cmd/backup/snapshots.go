@@ -44,7 +44,7 @@ func printSnapshots(ctx context.Context, f factory.Factory, argument, output str
 	}
 	rows := [][]terminal.Cell{terminal.Plain(header()...)}
 	for i := range found {
-		rows = append(rows, terminal.Plain(append(columns(owner, &found[i]), proofColumn(&list.Items[i]))...))
+		rows = append(rows, terminal.Plain(columns(owner, &found[i])...))
 	}
 	return terminal.Table(f.Streams.Out, rows)
 }

@@ -34,22 +34,26 @@ func (o *options) awaitAcceptance(ctx context.Context, v *live.View, request chr
 
 // follow a restore to its end, and print its result.
 func (o *options) follow(ctx context.Context, v *live.View, id string) error {
-	fmt.Fprintln(o.Streams.ErrOut, "The restore goes on if you leave. To follow it later, run the same command.")
+	fmt.Fprintln(o.Streams.ErrOut, "The restore goes on if you leave.", seeStatus(v))
 	f := o.newFollower(id)
 	if err := o.WatchView(ctx, v, "the restore", f.look); err != nil {
-		return stillRuns(v, err)
+		return withNextSteps(v, err, "The restore goes on. "+seeStatus(v)+"\n") // A late run would restore once more.
 	}
 	_, err := fmt.Fprintln(o.Streams.Out, f.result)
 	return err
 }
 
-// stillRuns adds the next commands to an error that is no result of the restore.
+// stillRuns is for an error before the function has all that it needs.
 func stillRuns(v *live.View, err error) error {
+	return withNextSteps(v, err, "The request stays. To continue, run the same command. ")
+}
+
+// withNextSteps adds them to an error that is no result of the restore.
+func withNextSteps(v *live.View, err error, next string) error {
 	if code := exit.CodeOf(err); code != exit.TimedOut && code != exit.Error {
 		return err
 	}
-	return fmt.Errorf("%w\nThe request stays. To continue, run the same command. To stop the restore: %s",
-		err, cancelCommand(v))
+	return fmt.Errorf("%w\n%sTo stop the restore: %s", err, next, cancelCommand(v))
 }
 
 // A follower prints the logs of one restore, and notes its result.

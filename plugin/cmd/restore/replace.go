@@ -93,9 +93,9 @@ func (r *replacement) decide(ctx context.Context) (change.Action, error) {
 	v, intent := r.view, replace.IntentOf(r.view)
 	action := change.Action{UID: v.Object.GetUID(), Write: r.run}
 	if r.replace {
-		switch stage := intent.Stage(r.command, r.request.At, v); stage {
-		case replace.PVCDeleted, replace.Ended:
-			return r.resume(intent, stage), nil
+		switch intent.Stage(r.command, v) {
+		case replace.PVCDeleted:
+			return r.resume(intent), nil
 		case replace.Chosen:
 			r.request.Snapshot, r.request.At = intent.Snapshot, intent.At
 			action.Notes = []string{"this continues the same command of " + live.Timestamp(intent.Time.Time)}
@@ -152,7 +152,7 @@ func (r *replacement) run(ctx context.Context) error {
 		return err
 	}
 	if !r.Dry() { // If the PVC is being deleted, the request alone stops the server.
-		fmt.Fprint(r.Streams.Out, r.old.Advice(r.view.Object))
+		fmt.Fprint(r.Streams.Out, r.old.ReturnAdvice(r.view.Object))
 	}
 	if err := r.submit(ctx, r.view, r.request, r.isSent); err != nil {
 		return err

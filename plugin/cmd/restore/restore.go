@@ -64,8 +64,8 @@ backs up the data that it has.
 In place: --into with --replace gives a single node a new volume with the backup, whatever has happened to the old
 one. It reads the backup and asks before it stops anything, and a working server saves its last writes. It deletes the
 old PVC, but keeps its PersistentVolume, and says how to return to it. The restored data becomes the latest backup.
-After an interruption, run the same command. If the PVC or the Node of a local volume is gone, --into alone also fills
-a new volume.
+After the end, the same command replaces the volume again. If the PVC or the Node of a local volume is gone, --into
+alone also fills a new volume.
 
 Backups with the method API have records instead of files: those of a distributed Chroma, of a Vald, or of a single
 node with an unknown data format. They cannot restore to a second. If the original shows this method, the command

@@ -18,22 +18,19 @@ import (
 )
 
 // resume follows a replacement whose old PVC an earlier run has deleted.
-func (r *replacement) resume(intent replace.Intent, stage replace.Stage) change.Action {
+func (r *replacement) resume(intent replace.Intent) change.Action {
 	last := r.view.Restore()
 	r.request = live.RestoreRequest(last.Request)
 	action := change.Action{Notes: []string{runsAlready}}
-	if stage == replace.Ended {
-		action.Notes = []string{"the same command has replaced the volume at " + live.Timestamp(last.Time.Time) +
-			", so this run only prints the result. To replace the volume once more, run it again"}
-	}
 	if r.Dry() {
 		return action
 	}
 	action.Write = func(ctx context.Context) error {
+		r.old = replace.Volume{}
 		if intent.Volume != "" {
-			pv, _ := r.Cluster.Find(ctx, cluster.PersistentVolume(), "", intent.Volume) // The first run had the advice too.
-			fmt.Fprint(r.Streams.Out, replace.Volume{PV: pv}.Advice(r.view.Object))
+			r.old.PV, _ = r.Cluster.Find(ctx, cluster.PersistentVolume(), "", intent.Volume) // It is only for advice.
 		}
+		fmt.Fprint(r.Streams.Out, r.old.ReturnAdvice(r.view.Object))
 		return r.finish(ctx)
 	}
 	return action
@@ -41,8 +38,12 @@ func (r *replacement) resume(intent replace.Intent, stage replace.Stage) change.
 
 // finish follows the restore and the backup of its data, and prints where the old and the new data are.
 func (r *replacement) finish(ctx context.Context) error {
-	if err := r.follow(ctx, r.view, r.request.ID); err != nil || !r.replace {
+	if err := r.follow(ctx, r.view, r.request.ID); err != nil {
 		return err
+	}
+	r.adviseDeletion(ctx)
+	if !r.replace {
+		return nil
 	}
 	const what = "the backup of the restored data"
 	err := r.WatchView(ctx, r.view, what, func(_ context.Context, now *live.View) (string, bool, error) {
@@ -58,17 +59,29 @@ func (r *replacement) finish(ctx context.Context) error {
 		return cmp.Or(status.Stalled(now), server.Message), replace.IsSettled(now), nil
 	})
 	if err != nil {
-		return fmt.Errorf("%w\nThe data is restored. To continue, run the same command", err)
+		return fmt.Errorf("%w\nThe data is restored, and its backup goes on. %s", err, seeStatus(r.view))
 	}
 	r.printAbandoned(ctx)
 	return errors.Join(r.printLatest(), replace.Intent{}.Store(ctx, &r.Options, r.view.Object))
+}
+
+// adviseDeletion of the old volume, now that there is a new one to compare it with.
+func (r *replacement) adviseDeletion(ctx context.Context) {
+	if r.old.PV == nil {
+		return
+	}
+	// After an error, the new volume is unknown, and the advice says so.
+	namespace, name := r.view.Object.GetNamespace(), chroma.PVCName(r.view.Name())
+	pvc, _ := r.Cluster.Find(ctx, cluster.PersistentVolumeClaim(), namespace, name)
+	inUse, _ := replace.VolumeOf(ctx, r.Cluster, pvc)
+	fmt.Fprint(r.Streams.Out, r.old.DeletionAdvice(inUse))
 }
 
 // printLatest returns an error if the next disaster would bring the abandoned data back.
 func (r *replacement) printLatest() error {
 	v, text := r.view, "The restored data is backed up, so it is now latest."
 	saved := v.Chroma.Status.Backup
-	isSavedSince := saved != nil && saved.Time.After(v.Restore().Time.Time)
+	isSavedSince := saved != nil && saved.Replacement == v.Restore().ID
 	switch {
 	case v.Chroma.Spec.Backup == nil:
 		text = "The restored data is not backed up, because the Chroma has no spec.backup. So latest is unchanged."

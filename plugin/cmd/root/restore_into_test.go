@@ -183,7 +183,7 @@ func TestBlockedRestore(t *testing.T) {
 	r.run(intoDemo, exit.Fine, "", "runs already", good.message)
 
 	r.write = broken
-	r.run(intoDemo+"--timeout 20s", exit.TimedOut, "chromas", "The request stays")
+	r.run(intoDemo+"--timeout 20s", exit.TimedOut, "chromas", "The restore goes on. To see the state")
 	r.run("restore bbbb --into demo", exit.Usage, "", "Stop the running restore")
 	r.run("restore bbbb --into demo --yes --timeout 5s", exit.TimedOut, "chromas")
 	r.run("restore --cancel --into demo", exit.Usage, "", "serves and backs up")

@@ -86,7 +86,7 @@ func (r *replacing) provision() {
 	}
 	err := r.Apply(parsed(fmt.Sprintf(`{apiVersion: v1, kind: PersistentVolume, metadata: {name: %s, annotations: {pv.kubernetes.io/provisioned-by: disks}}, `+
 		`spec: {claimRef: {namespace: default, name: demo-1, uid: %q}, persistentVolumeReclaimPolicy: Delete, accessModes: [ReadWriteOnce], `+
-		`capacity: {storage: 100Gi}, storageClassName: %q}}`, name, pvc.GetUID(), live.Text(pvc, "spec", "storageClassName"))))
+		`capacity: {storage: 100Gi}, storageClassName: %q, csi: {driver: disks, volumeHandle: %[1]s}}}`, name, pvc.GetUID(), live.Text(pvc, "spec", "storageClassName"))))
 	if err != nil {
 		r.t.Error(err)
 	}
@@ -352,11 +352,10 @@ func TestReplaceContinuesAfterEachStep(t *testing.T) {
 				r.Server.Interrupt()
 			}
 		}
-		r.do(replaceDemo, exit.Error, "runs already", "run the same command")
+		r.do(replaceDemo, exit.Error, "runs already", "To see the state: kubectl chroma status")
 	}
 	r.EachSecond = r.provision
-	r.stopAt(replaceDemo, replace.AnnotationIntent)
-	r.do(intoDemo+"--replace", exit.Fine, "only prints the result", "Restored the files.", "--volume "+r.volume(0))
+	r.do(replaceDemo, exit.Fine, "runs already", "Restored the files.", "--volume "+r.volume(0), "kubectl patch pv "+r.volume(0))
 	r.wantTold("--snapshot=aaaa1111", true)
 	r.wantPolicies("Retain", "Delete")
 	r.do(intoDemo+"--replace", exit.Usage, "Replace the volume")

@@ -148,7 +148,7 @@ func (c *comeback) save(ctx context.Context) error {
 // stop deletes the PVC before the Pod, so that the function starts no other server.
 func (c *comeback) stop(ctx context.Context) error {
 	if !c.Dry() {
-		fmt.Fprint(c.Streams.Out, c.newer.Advice(c.view.Object))
+		fmt.Fprint(c.Streams.Out, c.newer.ReturnAdvice(c.view.Object), c.newer.DeletionAdvice(replace.Volume{PV: c.pv}))
 	}
 	if c.newer.HasPVC() {
 		if err := c.Delete(ctx, c.newer.PVC); err != nil {
