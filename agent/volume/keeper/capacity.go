@@ -49,7 +49,7 @@ type Gauge struct {
 	fullSince                     time.Time
 	unsaved, memory, deletedSpace paced[int64]
 	tables                        paced[brake.Tables]
-	// deleted is the last result for deletedSpace that was above zero, and deletedSince its time.
+	// deleted is the space that a restart would free, and deletedSince the time of its last change.
 	deleted      int64
 	deletedSince time.Time
 }
