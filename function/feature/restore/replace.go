@@ -95,7 +95,8 @@ func replacementIn(s chroma.RestoreStatus) chroma.ReplacementState {
 	return ""
 }
 
-// followBackup takes the result of the backup that ends a replacement. After a failure, any backup of the new volume counts.
+// followBackup takes the result of the backup that ends a replacement. After a failure, any backup of the new volume
+// counts.
 func (r Restore) followBackup(result chroma.ReplacementState) Restore {
 	if r.status.AwaitsBackup() || r.isUnsaved() && result == chroma.ReplacementBackedUp {
 		r.status.Replacement = result

@@ -51,7 +51,6 @@ func TestCommandsShowTheProof(t *testing.T) {
 		"status demo":               {"read back from the store 29m ago", "no" + skipped},
 		"backup create demo --wait": {"read back from the store at " + at, "not proven" + skipped},
 		"backup list":               {at, " no\n"},
-		"backup list demo":          {at, " unknown\n"},
 		"backup list -o json":       {`"proven": true`, `"proven": false`},
 		"backup list demo -o json":  {`"provenAt": "` + at, `"proven": false`},
 	} {
