@@ -301,7 +301,7 @@ func (s *server) tryResources(t *testing.T, crd *extv1.CustomResourceDefinition)
 			if err := os.WriteFile(filepath.Join(folder, name+".json"), text, 0o600); err != nil {
 				t.Fatal(err)
 			}
-			fields = append(fields, name+": "+part+".resources."+tc.field+":")
+			fields = append(fields, name+": InvalidObject: "+part+".resources."+tc.field+":")
 		}
 	}
 	for _, command := range []string{"lint", "render"} {
