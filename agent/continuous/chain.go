@@ -47,6 +47,7 @@ func openChain(ctx context.Context, repo Repository, from catalog.Backup, in fol
 	if err := repo.ReadState(ctx, c.full.ID, keyCursor, &c.cursor); err != nil {
 		return nil, fmt.Errorf("%w: %w", errUnusable, err)
 	}
+	c.cursor.Receipt = c.full.Receipt
 	if from.Steps == nil {
 		return c, nil
 	}
@@ -70,7 +71,7 @@ func (c *chain) advance(s *step) {
 	c.cursor.advance(s)
 	peak := c.last.PeakAfter(c.full, s.Records, s.Unchanged)
 	c.last = catalog.LastStep{
-		Peak: peak, Position: max(c.last.Position, c.cursor.lastEntry()),
+		Peak: peak, Position: max(c.last.Position, c.cursor.lastEntry()), Receipt: s.Receipt,
 		Format: Version, Number: c.last.Number + 1, Time: s.Time, Collections: s.Collections, Records: s.Records,
 	}
 }

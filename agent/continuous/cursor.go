@@ -17,6 +17,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/log"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
+	"github.com/function-chroma/function-chroma/internal/receipt"
 )
 
 // keyCursor in the small file of a full backup has its cursor, so that steps can follow it without a download.
@@ -36,6 +37,8 @@ type cursor struct {
 	// Time and Reading say when the server last had this state.
 	Time    time.Time `json:"time"`
 	Reading reading   `json:"reading"`
+	// Receipt of the last step, or of the full backup.
+	Receipt receipt.Receipt `json:"receipt,omitzero"`
 }
 
 // A reading of the database. With the same connection and version, nothing has changed.
@@ -99,7 +102,7 @@ func (c *cursor) advance(s *step) {
 	}
 	c.Rows = changed(c.Rows, s.removedRows, added, digest.compare)
 	c.Logs = changed(c.Logs, gone, s.positions, position.compare)
-	c.Checksum, c.Time, c.Reading = s.checksum, s.Time, s.Reading
+	c.Checksum, c.Time, c.Reading, c.Receipt = s.checksum, s.Time, s.Reading, s.Receipt
 }
 
 // changed returns a sorted list after some changes. Most steps have few, and some have 100,000.

@@ -40,14 +40,7 @@ func (d difference) write(ctx context.Context, volume state.State) error {
 	if err != nil {
 		return err
 	}
-	if err := d.writeLogs(ctx, shrank); err != nil {
-		return err
-	}
-	found, err := readCounts(ctx, d.db)
-	if err != nil {
-		return err
-	}
-	return d.to.json(kindCounts, found)
+	return d.writeLogs(ctx, shrank)
 }
 
 // checkCatalog of a damaged database. A step would save a row that the damage hides as a deletion.

@@ -8,7 +8,9 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/restic"
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/catalog"
+	"github.com/function-chroma/function-chroma/internal/receipt"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/internal/words"
 )
@@ -18,7 +20,7 @@ func (s *Shipper) follow(ctx context.Context) error {
 	if s.chain == nil && s.full.running != nil {
 		return cmp.Or(s.full.failure, errBusy)
 	}
-	lineage, err := s.lineage(ctx)
+	lineage, volume, err := s.lineage(ctx)
 	if err != nil {
 		return err
 	}
@@ -35,6 +37,12 @@ func (s *Shipper) follow(ctx context.Context) error {
 	}
 	s.listAt, s.listWarning = time.Now().Add(listInterval), cmp.Or(all.Unreadable(), all.Rivalry(s.Of))
 	s.cleanup.replaced = nil // The repository can have changed since.
+	ahead, isBehind := all.Ahead(s.Of, volume)
+	if isBehind { // Steps could continue an older backup, and would become latest.
+		s.Health.setAhead(ahead.AsNewer())
+		return s.needFullBackup(ctx, lineage, fmt.Errorf("the volume lacks writes of the backup %.8s", ahead.ID))
+	}
+	s.Health.setAhead(v1alpha1.NewerBackup{})
 	newest, found := all.ToContinue(s.Of, lineage)
 	full := *newest.Full()
 	if doubt := all.Doubt(newest); found && doubt != nil {
@@ -83,23 +91,24 @@ func (c *chain) compare(stored catalog.Backup) {
 	}
 }
 
-// lineage of the volume. If no steps are possible, it saves what it can with one full backup.
-func (s *Shipper) lineage(ctx context.Context) (string, error) {
+// lineage of the volume, with its receipt unless a chain runs. If no steps are possible, it saves what it can with one
+// full backup.
+func (s *Shipper) lineage(ctx context.Context) (_ string, volume receipt.Receipt, _ error) {
 	if s.chain != nil {
-		return s.chain.cursor.Lineage, nil
+		return s.chain.cursor.Lineage, volume, nil
 	}
 	answer, err := s.Post(ctx, report.PathStep, &cursor{})
 	if err != nil {
-		return "", err
+		return "", volume, err
 	}
 	defer answer.Close()
 	_, err = newDecoder(answer).verify("")
 	switch refused, ok := errors.AsType[*refusal](err); {
 	case !ok:
-		return "", fmt.Errorf("cannot read the answer of the agent: %w", err)
+		return "", volume, fmt.Errorf("cannot read the answer of the agent: %w", err)
 	case refused.Lineage != "":
 		s.refusedSince = time.Time{}
-		return refused.Lineage, nil
+		return refused.Lineage, refused.Receipt, nil
 	case refused.Remedy == remedyUser:
 		s.refusedSince = cmp.Or(s.refusedSince, time.Now())
 		// A new server needs a moment until the agent watches its log.
@@ -107,7 +116,7 @@ func (s *Shipper) lineage(ctx context.Context) (string, error) {
 			_ = s.needFullBackup(ctx, "", refused)
 		}
 	}
-	return "", err
+	return "", volume, err
 }
 
 // needFullBackup returns errBusy, or why there is none.

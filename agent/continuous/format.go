@@ -14,6 +14,8 @@ import (
 	"hash"
 	"io"
 	"time"
+
+	"github.com/function-chroma/function-chroma/internal/receipt"
 )
 
 // Version of the format of steps and cursors.
@@ -55,6 +57,8 @@ type header struct {
 type counts struct {
 	Collections int `json:"collections"`
 	Records     int `json:"records"`
+	// Receipt comes with the counts, because older agents know no further frame.
+	Receipt receipt.Receipt `json:"receipt,omitzero"`
 }
 
 // An encoder writes one step.

@@ -85,6 +85,8 @@ func (h *Health) backedUp(status *v1alpha1.BackupStatus) {
 	h.change(func() { h.events.Backup = status })
 }
 
+func (h *Health) setAhead(ahead v1alpha1.NewerBackup) { h.change(func() { h.events.Ahead = ahead }) }
+
 func (h *Health) setLastStep(last report.LastStep) { h.change(func() { h.events.LastStep = last }) }
 
 // Resume with the events of the last container of the Pod.

@@ -16,6 +16,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/internal/coverage"
+	"github.com/function-chroma/function-chroma/internal/receipt"
 )
 
 // LeastHistory keeps the compaction away from entries that wait for a step, also during a long full backup. A volume
@@ -41,6 +42,8 @@ type refusal struct {
 	Message string `json:"message"`
 	// Lineage that a full backup needs. Only the answer to an empty cursor has it.
 	Lineage string `json:"lineage,omitempty"`
+	// Receipt of the volume, together with Lineage.
+	Receipt receipt.Receipt `json:"receipt,omitzero"`
 }
 
 func (r *refusal) Error() string { return r.Message }
@@ -126,6 +129,8 @@ func (s *Source) answer(ctx context.Context, request io.Reader, to encoder) erro
 		return err
 	case from.Lineage == "":
 		return s.begin(ctx, volume)
+	case volume.Receipt.Lacks(from.Receipt):
+		return errDiverged
 	case from.Lineage != volume.Lineage || from.Version != Version:
 		return needsFullBackup("the volume was replaced, upgraded, compacted or repaired")
 	}
@@ -139,15 +144,37 @@ func (s *Source) answer(ctx context.Context, request io.Reader, to encoder) erro
 	if behind := from.Time.Sub(h.Time); behind >= 0 { // The times of a chain must grow, for a restore to a second.
 		return needsFullBackup("the clock of the server's Node is behind the last backup, from " + coverage.Text(from.Time))
 	}
-	return s.db.Snapshot(ctx, func() error {
+	found, content := counts{}, ""
+	err = s.db.Snapshot(ctx, func() error {
 		if h.Reading.Version, err = s.db.Number(ctx, `PRAGMA data_version`); err != nil {
 			return err
 		}
 		if err := to.json(kindHeader, h); err != nil || h.Reading == from.Reading {
 			return err
 		}
-		return difference{db: s.db, from: from, to: to, reopened: from.Reading.Connection != s.connection}.write(ctx, volume)
+		changes := difference{db: s.db, from: from, to: to, reopened: from.Reading.Connection != s.connection}
+		if err := changes.write(ctx, volume); err != nil {
+			return err
+		}
+		found, err = readCounts(ctx, s.db)
+		content = chromadb.Content(ctx, s.db)
+		return err
 	})
+	if err != nil || h.Reading == from.Reading {
+		return err
+	}
+	found.Receipt = s.receiptAfter(from.Receipt).With(content)
+	return to.json(kindCounts, found)
+}
+
+// receiptAfter a step. A volume that cannot store it still gives the step.
+func (s *Source) receiptAfter(saved receipt.Receipt) receipt.Receipt {
+	s.State.Lock()
+	defer s.State.Unlock()
+	_, given, _ := state.ChangeReceipt(s.Folder, func(r receipt.Receipt) receipt.Receipt {
+		return r.Next(saved, receipt.Receipt{})
+	})
+	return given
 }
 
 func (s *Source) connect(ctx context.Context) (err error) {
@@ -181,6 +208,7 @@ func (s *Source) begin(ctx context.Context, volume state.State) error {
 		return errors.New("the server is starting")
 	}
 	refused := needsFullBackup("no full backup can be continued")
+	refused.Receipt = volume.Receipt
 	if watched && volume.Log.HasVectors() {
 		refused.Lineage, err = s.lineage(func(present string) string { return cmp.Or(present, rand.Text()) })
 	}

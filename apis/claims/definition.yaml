@@ -6491,6 +6491,23 @@ spec:
                       by the name of the Pod. Of very many agents, some are left out.
                     type: object
                     x-kubernetes-map-type: atomic
+                  behind:
+                    description: Behind is set if the volume had gone back in time.
+                      This backup is then incomplete.
+                    properties:
+                      receipt:
+                        description: Receipt of that backup.
+                        type: string
+                      snapshot:
+                        description: Snapshot is the ID of that backup.
+                        type: string
+                      time:
+                        description: Time of that backup.
+                        format: date-time
+                        type: string
+                    required:
+                    - snapshot
+                    type: object
                   collections:
                     description: Collections is the number of collections.
                     format: int64
@@ -6586,6 +6603,10 @@ spec:
                     description: 'ProvenAt is when the backup was read back from the
                       store, and had the saved bytes. Not set: it was not proven.'
                     format: date-time
+                    type: string
+                  receipt:
+                    description: Receipt names the state of the volume that is in
+                      the backup. Only the function and the agent read it.
                     type: string
                   records:
                     description: Records of all collections.
@@ -6872,6 +6893,23 @@ spec:
                       by the name of the Pod. Of very many agents, some are left out.
                     type: object
                     x-kubernetes-map-type: atomic
+                  behind:
+                    description: Behind is set if the volume had gone back in time.
+                      This backup is then incomplete.
+                    properties:
+                      receipt:
+                        description: Receipt of that backup.
+                        type: string
+                      snapshot:
+                        description: Snapshot is the ID of that backup.
+                        type: string
+                      time:
+                        description: Time of that backup.
+                        format: date-time
+                        type: string
+                    required:
+                    - snapshot
+                    type: object
                   collections:
                     description: Collections is the number of collections.
                     format: int64
@@ -6967,6 +7005,10 @@ spec:
                     description: 'ProvenAt is when the backup was read back from the
                       store, and had the saved bytes. Not set: it was not proven.'
                     format: date-time
+                    type: string
+                  receipt:
+                    description: Receipt names the state of the volume that is in
+                      the backup. Only the function and the agent read it.
                     type: string
                   records:
                     description: Records of all collections.
@@ -7459,6 +7501,10 @@ spec:
                         format: int64
                         type: integer
                     type: object
+                  receipt:
+                    description: Receipt names the state of the volume at the last
+                      start. The function compares it with that of the last backup.
+                    type: string
                   restart:
                     description: 'Restart: the agent asks the function to replace
                       the Pod, because the server has stalled. It asks once for each

@@ -673,6 +673,23 @@ spec:
                       by the name of the Pod. Of very many agents, some are left out.
                     type: object
                     x-kubernetes-map-type: atomic
+                  behind:
+                    description: Behind is set if the volume had gone back in time.
+                      This backup is then incomplete.
+                    properties:
+                      receipt:
+                        description: Receipt of that backup.
+                        type: string
+                      snapshot:
+                        description: Snapshot is the ID of that backup.
+                        type: string
+                      time:
+                        description: Time of that backup.
+                        format: date-time
+                        type: string
+                    required:
+                    - snapshot
+                    type: object
                   collections:
                     description: Collections is the number of collections.
                     format: int64
@@ -768,6 +785,10 @@ spec:
                     description: 'ProvenAt is when the backup was read back from the
                       store, and had the saved bytes. Not set: it was not proven.'
                     format: date-time
+                    type: string
+                  receipt:
+                    description: Receipt names the state of the volume that is in
+                      the backup. Only the function and the agent read it.
                     type: string
                   records:
                     description: Records of all collections.
@@ -936,6 +957,23 @@ spec:
                       by the name of the Pod. Of very many agents, some are left out.
                     type: object
                     x-kubernetes-map-type: atomic
+                  behind:
+                    description: Behind is set if the volume had gone back in time.
+                      This backup is then incomplete.
+                    properties:
+                      receipt:
+                        description: Receipt of that backup.
+                        type: string
+                      snapshot:
+                        description: Snapshot is the ID of that backup.
+                        type: string
+                      time:
+                        description: Time of that backup.
+                        format: date-time
+                        type: string
+                    required:
+                    - snapshot
+                    type: object
                   collections:
                     description: Collections is the number of collections.
                     format: int64
@@ -1031,6 +1069,10 @@ spec:
                     description: 'ProvenAt is when the backup was read back from the
                       store, and had the saved bytes. Not set: it was not proven.'
                     format: date-time
+                    type: string
+                  receipt:
+                    description: Receipt names the state of the volume that is in
+                      the backup. Only the function and the agent read it.
                     type: string
                   records:
                     description: Records of all collections.

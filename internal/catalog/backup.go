@@ -7,6 +7,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/coverage"
+	"github.com/function-chroma/function-chroma/internal/receipt"
 	"github.com/function-chroma/function-chroma/internal/transfer/archive"
 )
 
@@ -73,6 +74,10 @@ type Contents struct {
 	Lineage string
 	// Position is the last entry of the server's log. It grows within a lineage.
 	Position int64
+	// Receipt that the volume has given for this data.
+	Receipt receipt.Receipt
+	// Behind is the ID of a backup whose writes the volume had lost. This one is then incomplete.
+	Behind string
 	// Interim says that a continuous backup has made it in the place of steps. Like those, it stays until it is replaced.
 	Interim bool
 	// Set is the same for backups with the same collections. Empty: the backup has no list of them.

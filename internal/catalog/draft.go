@@ -8,6 +8,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/internal/receipt"
 )
 
 // A Request for a full backup.
@@ -21,6 +22,8 @@ type Request struct {
 	Replacement string
 	// Origin is that of the present spec.
 	Origin arguments.Origin
+	// Volume is the receipt that the volume had before it gave the data.
+	Volume receipt.Receipt
 	// Unscheduled says that a continuous backup has started this one.
 	Unscheduled bool
 }
@@ -46,6 +49,8 @@ type Draft struct {
 	confirmedID string
 	// larger is the last backup of an earlier object, if it has more records than this first one of a new object.
 	larger *Backup
+	// ahead has writes that the volume has lost. Zero: there is none.
+	ahead v1alpha1.NewerBackup
 }
 
 // Draft returns the next full backup. The catalog must be from before the data was read, so that all its backups are
@@ -55,6 +60,11 @@ func (c Catalog) Draft(request Request, has Contents, now time.Time) Draft {
 	_, continues := c.ToContinue(of, has.Lineage)
 	has.Interim = request.Unscheduled && continues
 	d := Draft{Backup: Backup{Contents: has, Of: of.Of(), UID: of.UID, Time: cmp.Or(has.Copied, now), hasCount: true}}
+	ahead, isBehind := c.Ahead(of, request.Volume)
+	keepsOldData := isBehind && request.Volume.Lacks(c.GivenUp(request))
+	if isBehind && !keepsOldData {
+		d.fallBehind(ahead)
+	}
 	d.place = c.nextPlace(d.Of, d.Time)
 	d.branch, d.isDeclared = c.nextBranch(request, d.Time)
 	d.losses = c.LossesAt(d.Backup)
@@ -67,6 +77,10 @@ func (c Catalog) Draft(request Request, has Contents, now time.Time) Draft {
 		}
 	}
 	d.confirm(request.ConfirmLoss)
+	if keepsOldData { // The user may have named an earlier backup than the last one.
+		d.losses = slices.DeleteFunc(d.losses, func(one Loss) bool { return one.Before.chain == ahead.chain })
+		d.confirmed, d.confirmedID = ahead.chain, ahead.ID
+	}
 	staysEmpty := found && last.Records == 0 && last.Full().isMeantEmpty
 	d.isMeantEmpty = has.Records == 0 && (d.isDeclared || d.confirmed != "" || staysEmpty)
 	if len(c.unreadable) == 0 { // Otherwise the larger backup can be the unreadable one.
@@ -95,7 +109,7 @@ func (d *Draft) noteRestore(c Catalog, request Request, last Backup) {
 }
 
 func (d *Draft) confirm(id string) {
-	matches := func(one Loss) bool { return one.isNamedBy(id) }
+	matches := func(one Loss) bool { return one.Before.isNamedBy(id) }
 	others := slices.DeleteFunc(slices.Clone(d.losses), matches)
 	if len(others) != len(d.losses)-1 {
 		return
@@ -122,6 +136,10 @@ func (d *Draft) Status(id string) v1alpha1.BackupStatus {
 	saved.ID = id
 	status := saved.status()
 	status.ConfirmedLoss, status.Replacement = d.confirmedID, d.branch.id
+	status.Receipt = d.Receipt.String()
+	if d.Behind != "" {
+		status.Behind = &d.ahead
+	}
 	status.Loss, status.Message = d.losses.warning(saved)
 	// An object that has started empty can have grown too fast for a loss.
 	if status.Loss == nil && d.confirmedID == "" && d.larger != nil {

@@ -56,6 +56,9 @@ func (b Backup) status() v1alpha1.BackupStatus {
 	if !b.isComplete() {
 		status.Incomplete = &b.Incomplete
 	}
+	if b.Behind != "" {
+		status.Behind = &v1alpha1.NewerBackup{Snapshot: b.Behind}
+	}
 	if len(b.Agents) > 0 {
 		status.Agents = &b.Agents
 	}

@@ -76,11 +76,6 @@ func (r remedy) isRestoredBy(id string) bool {
 	return id != "" && r.at.IsZero() && strings.HasPrefix(r.ID, id)
 }
 
-// isNamedBy says whether an ID, or the beginning of one, is that of the earlier backup with or without its steps.
-func (l Loss) isNamedBy(id string) bool {
-	return id != "" && (strings.HasPrefix(l.Before.ID, id) || strings.HasPrefix(l.Before.Full().ID, id))
-}
-
 // isRefilledAt needs nine tenths of the missing records, because clients also delete some.
 func (l Loss) isRefilledAt(b Backup) bool {
 	had := l.remedy().Records

@@ -12,6 +12,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/coverage"
+	"github.com/function-chroma/function-chroma/internal/receipt"
 )
 
 // A Snapshot as restic stores it. Its host and its tags are a stored format: see docs/development/backups.md.
@@ -125,6 +126,12 @@ func (c Contents) tags() []string {
 	if c.Lineage != "" {
 		tags = append(tags, tag(tagLineage, c.Lineage), tag(tagPosition, c.Position))
 	}
+	if !c.Receipt.IsZero() {
+		tags = append(tags, tag(tagReceipt, c.Receipt))
+	}
+	if c.Behind != "" {
+		tags = append(tags, tag(tagBehind, c.Behind))
+	}
 	if c.Interim {
 		tags = append(tags, tagInterim)
 	}
@@ -174,7 +181,7 @@ func (s Snapshot) contents() Contents {
 		Copied:  moment(s.text(tagCopied)), Lineage: s.text(tagLineage), Position: int64(number(s.text(tagPosition))),
 		Interim: slices.Contains(s.Tags, tagInterim), Set: s.text(tagSet),
 		Agents: parseAgents(s.values(tagAgent)), LostAgent: unescaped(s.text(tagLostAgent)),
-		Samples: parseSamples(s.values(tagSample)),
+		Samples: parseSamples(s.values(tagSample)), Receipt: receipt.Parse(s.text(tagReceipt)), Behind: s.text(tagBehind),
 	}
 	for _, name := range s.values(tagIncomplete) {
 		c.Incomplete = append(c.Incomplete, unescaped(name))

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/internal/coverage"
+	"github.com/function-chroma/function-chroma/internal/receipt"
 )
 
 // Tags of the snapshots with steps.
@@ -66,6 +67,7 @@ type LastStep struct {
 	Position             int64
 	Collections, Records int
 	Peak                 Peak
+	Receipt              receipt.Receipt
 }
 
 // SnapshotAfter returns the snapshot with the steps of a full backup, without an ID. It repeats the place of the full
@@ -76,6 +78,9 @@ func (l LastStep) SnapshotAfter(full Backup) Snapshot {
 		tag(tagContinues, full.chain), tag(tagCopied, exactly(l.Time)), tag(tagPosition, l.Position),
 		tag(tagCollections, l.Collections), tag(tagRecords, l.Records),
 		tag(tagPeak, fmt.Sprintf("%d/%s", l.Peak.Records, coverage.Text(l.Peak.Until))), tag(tagLost, l.Peak.Lost),
+	}
+	if !l.Receipt.IsZero() {
+		tags = append(tags, tag(tagReceipt, l.Receipt))
 	}
 	tags = slices.Concat(tags, full.place.tags(), full.branch.tags())
 	return Snapshot{Time: l.Time, Host: seriesSteps.host(full.Of), Tags: tags}

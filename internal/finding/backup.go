@@ -24,7 +24,8 @@ func Backup() []Entry {
 		problem(BackupIncomplete, on(BackupReady), "The backup <snapshot> from <time> is incomplete: it lacks <lacking>. The last complete backup: <last>.",
 			advise("Correct the cause, which the condition DataIntact shows.").
 				then(do("Then restart the server, and back up again", "kubectl chroma restart <name> -n <namespace> --wait && "+backUpNow)).when(RestartCompletesLog),
-			again, log).
+			do("The volume has gone back in time. To see your choices", "kubectl chroma explain <name> -n <namespace>").when(BehindBackups),
+			again.unless(BehindBackups), log).
 			inGeneral("The backup is incomplete: it lacks some data.").
 			because("The backup restores all that it has. It is never the latest backup, so you restore it by its ID."),
 		problem(BackupRepositoryDamaged, on(BackupReady), "The backup from <time> succeeded, but the repository fails its check, so older backups may not restore:",

@@ -13,6 +13,7 @@ const (
 	BackupOfFiles       Case = "backup-of-files"   // The backup before a loss has the files of a volume.
 	BackupOfRecords     Case = "backup-of-records" // It was read through the API.
 	BackupRuns          Case = "backup-runs"
+	BehindBackups       Case = "behind-backups" // The volume has gone back in time.
 	LossUnconfirmed     Case = "loss-unconfirmed"
 	DamagedCopy         Case = "damaged-copy"
 	RestartCompletesLog Case = "restart-completes-log"

@@ -19,7 +19,7 @@ func Damages() map[Reason]Damage {
 		IndexDamaged: DamagedCollections, IndexNotBuilt: DamagedCollections, IndexLacksRoom: DamagedCollections,
 
 		DatabaseDamaged: DamagedServer, DataMissing: DamagedServer, ServerStalled: DamagedServer,
-		PostgresOutdated: DamagedServer, BucketOutdated: DamagedServer,
+		VolumeOutdated: DamagedServer, PostgresOutdated: DamagedServer, BucketOutdated: DamagedServer,
 		RestoreBlocked: DamagedServer, RestoreIncomplete: DamagedServer,
 
 		// These only weaken the protection.

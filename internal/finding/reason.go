@@ -58,6 +58,7 @@ const (
 	IndexDamaged        Reason = "IndexDamaged"
 	DatabaseDamaged     Reason = "DatabaseDamaged"
 	ServerStalled       Reason = "ServerStalled"
+	VolumeOutdated      Reason = "VolumeOutdated"
 	DataMissing         Reason = "DataMissing"
 	LogIncomplete       Reason = "LogIncomplete"
 	AgentOutdated       Reason = "AgentOutdated"

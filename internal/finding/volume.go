@@ -1,5 +1,12 @@
 package finding
 
+import (
+	"fmt"
+	"time"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+)
+
 // Volume is the part of the table for what the agent finds on the volume of a server.
 //
 // <collections> are the names of the collections that a finding is about.
@@ -58,6 +65,13 @@ func Volume() []Entry {
 			do("To start without the data", "kubectl chroma restore --cancel --into <name> -n <namespace>").when(AwaitsRestore),
 			do("To go on without the data", "kubectl chroma restart <name> -n <namespace>").when(EmptyWithoutBackups)).
 			because("The volume may now point to a different folder or disk, for example after a node was reinstalled."),
+		problem(VolumeOutdated, on(DataIntact), "The volume has gone back in time: it lacks writes that the backup <newer> from <time> has. "+
+			"That backup stays, and is still latest.",
+			do("To restore it, and give up the writes since the volume went back", "kubectl chroma restore latest --into <name> -n <namespace> --replace"),
+			do("To keep the data of the volume instead, and give up the writes that it lacks", "kubectl chroma backup create <name> -n <namespace> --confirm-loss <newer>")).
+			inGeneral("The volume has gone back in time: it lacks writes that the last backup has. That backup stays, and is still latest.").
+			because("This happens after the revert of a snapshot, or with a stale replica of the disk. The server keeps running. " +
+				"Until you choose, its new backups count as incomplete, so they replace no earlier one."),
 		problem(LogIncomplete, on(DataIntact), "The data is intact, but a power failure can lose records of <collections>.",
 			do("To keep the log, which needs a restart", "kubectl patch chroma <name> -n <namespace> --type=merge -p "+
 				`{"spec":{"storage":{"keepLog":true}}} && kubectl chroma restart <name> -n <namespace>`).forFile(editTheFile).when(LogNotKept),
@@ -89,4 +103,9 @@ func Volume() []Entry {
 // OfEmptiedVolume says that the server of a Chroma waits for a restore, because its volume has lost the data.
 func OfEmptiedVolume(name string) Finding {
 	return Finding{Reason: DataMissing, Detail: "The server does not start on it.", Facts: Facts{"name": name}}.In(AwaitsRestore)
+}
+
+// OfOutdatedVolume names the backup whose writes a volume lacks.
+func OfOutdatedVolume(ahead chroma.NewerBackup) Finding {
+	return New(VolumeOutdated, Facts{"newer": fmt.Sprintf("%.8s", ahead.Snapshot), "time": ahead.Time.UTC().Format(time.RFC3339)})
 }

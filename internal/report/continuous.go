@@ -39,6 +39,8 @@ type Continuous struct {
 type ContinuousEvents struct {
 	// Backup is the last full backup that this Pod has created. It can be incomplete.
 	Backup *chroma.BackupStatus `json:"backup,omitempty"`
+	// Ahead is the last backup if the volume lacks writes of it.
+	Ahead chroma.NewerBackup `json:"ahead,omitzero"`
 	// Problem says why the continuous backup is delayed. Empty: it is not, or it is only busy with a full backup.
 	Problem string `json:"problem,omitempty"`
 	// Warning is about a failure that delays nothing yet.

@@ -69,7 +69,7 @@ func lacksLastStep(v *live.View) bool {
 // isDamaged ignores the indexes, which no backup needs.
 func isDamaged(v *live.View) bool {
 	reason := finding.Reason(live.ConditionOf(v.Reported(), string(finding.DataIntact)).Reason)
-	return reason == finding.DatabaseDamaged || reason == finding.DataMissing
+	return reason == finding.DatabaseDamaged || reason == finding.DataMissing || reason == finding.VolumeOutdated
 }
 
 // CanBackUp says whether the server would answer a backup.

@@ -18,6 +18,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/continuous"
 	"github.com/function-chroma/function-chroma/agent/repository"
 	"github.com/function-chroma/function-chroma/agent/termination"
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -76,14 +77,17 @@ func (b Backup) agent() backupport.Client { return backupport.Client{URL: b.Agen
 
 // save a copy of the database. If the agent does not know its format, save its records.
 func (b Backup) save(ctx context.Context, to saver, out io.Writer) (*v1alpha1.BackupStatus, error) {
-	began, err := b.fetch(ctx, to.folder)
+	newest, _ := to.earlier.Previous(to.request.Of)
+	asked := backupport.Question{Newest: newest.Receipt, GivenUp: to.earlier.GivenUp(to.request)}
+	got, err := b.fetch(ctx, to.folder, asked)
+	to.request.Volume, to.receipt = got.Before, got.After
 	if errors.Is(err, backupport.ErrUnknownFormat) {
-		return to.saveRecords(ctx, b.throughAgent(), began, out)
+		return to.saveRecords(ctx, b.throughAgent(), got.began, out)
 	}
 	if err != nil {
 		return nil, err
 	}
-	status, err := to.save(ctx, began, verifyCopy)
+	status, err := to.save(ctx, got.began, verifyCopy)
 	if sqlite.IsMalformed(err) {
 		return nil, exit.With(report.CodeDamaged, b.reportDamage(ctx, err))
 	}
@@ -116,6 +120,7 @@ func verifyCopy(ctx context.Context, folder string) (contents catalog.Contents, 
 			return contents, 0, err
 		}
 	}
+	contents.Receipt.Content = chromadb.ContentIn(ctx, folder)
 	contents.Set, err = repository.ListCollections(folder, found.All)
 	return contents, found.Size, err
 }
@@ -139,26 +144,34 @@ func (b Backup) throughAgent() *chromaapi.Server {
 	})
 }
 
-// fetch a copy of the database, and return when it was begun. Until the kubelet has mounted a new password, the agent
-// refuses the request.
-func (b Backup) fetch(ctx context.Context, folder string) (began time.Time, err error) {
-	// After an interruption, the last failure tells the user more than the error of the context.
-	_ = retry.Policy{Timeout: b.RetryTimeout, Pause: 2 * time.Second}.Do(ctx, func() (transient bool, _ error) {
-		began = time.Now()
-		transient, err = b.try(ctx, folder)
-		return transient, err
-	})
-	return began, err
+// fetched says when a copy was begun, and which receipt it has.
+type fetched struct {
+	backupport.Receipts
+
+	began time.Time
 }
 
-// try to fetch a copy, and say whether another try can help.
-func (b Backup) try(ctx context.Context, folder string) (again bool, err error) {
-	path := report.PathExport + "?unscheduled=" + strconv.FormatBool(b.unscheduled)
-	response, err := b.agent().Request(ctx, http.MethodGet, path)
-	if err != nil {
-		return true, err
-	}
-	defer response.Body.Close()
+// fetch a copy of the database. Until the kubelet has mounted a new password, the agent refuses the request.
+func (b Backup) fetch(ctx context.Context, folder string, asked backupport.Question) (got fetched, err error) {
+	query := asked.Query()
+	query.Set("unscheduled", strconv.FormatBool(b.unscheduled))
+	// After an interruption, the last failure tells the user more than the error of the context.
+	_ = retry.Policy{Timeout: b.RetryTimeout, Pause: 2 * time.Second}.Do(ctx, func() (transient bool, _ error) {
+		got.began = time.Now()
+		var response *http.Response
+		if response, err = b.agent().Request(ctx, http.MethodGet, report.PathExport+"?"+query.Encode()); err != nil {
+			return true, err
+		}
+		defer response.Body.Close()
+		got.Receipts = backupport.ReceiptsIn(response.Header)
+		transient, err = receive(response, folder)
+		return transient, err
+	})
+	return got, err
+}
+
+// receive a copy, and say whether another try can help.
+func receive(response *http.Response, folder string) (again bool, err error) {
 	if response.StatusCode == http.StatusNotImplemented {
 		return false, backupport.ErrUnknownFormat
 	}

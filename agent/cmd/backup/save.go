@@ -16,6 +16,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/restic"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/catalog"
+	"github.com/function-chroma/function-chroma/internal/receipt"
 )
 
 // settings that backup and export share.
@@ -36,6 +37,8 @@ type saver struct {
 	folder string
 	// earlier has the backups from before the data is read. It is empty if the repository did not exist.
 	earlier catalog.Catalog
+	// receipt that the volume has given for the copy.
+	receipt receipt.Receipt
 	// review compares the filled folder with the earlier backups, and completes its contents. It can be nil.
 	review func(ctx context.Context, earlier catalog.Catalog, contents *catalog.Contents) error
 }
@@ -82,6 +85,7 @@ func (s saver) save(ctx context.Context, began time.Time, fill filler) (*v1alpha
 		return nil, err
 	}
 	contents.Image, contents.Product = s.image, s.product
+	contents.Receipt = s.receipt.With(contents.Receipt.Content)
 	contents.Incomplete = catalog.Abridged(contents.Incomplete)
 	if s.review != nil {
 		if err := s.review(ctx, earlier, &contents); err != nil {

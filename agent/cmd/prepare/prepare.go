@@ -13,6 +13,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/node"
 	"github.com/function-chroma/function-chroma/agent/termination"
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/erase"
 	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 	"github.com/function-chroma/function-chroma/agent/volume/loss"
@@ -22,6 +23,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/internal/receipt"
 	"github.com/function-chroma/function-chroma/internal/report"
 )
 
@@ -49,6 +51,9 @@ func (p Prepare) Run(ctx context.Context, out io.Writer) error {
 	if status.Needs == nil && status.State == v1alpha1.VolumeNotChecked {
 		status.Needs = prepare.NeedsWithoutCheck(p.Folder)
 	}
+	if status.State != v1alpha1.VolumeRefused {
+		status.Receipt = p.beginReceipt(ctx, status, out)
+	}
 	message, _ := keeper.Changed(p.Folder)
 	if err := p.Begin(message); err != nil {
 		fmt.Fprintln(out, err)
@@ -59,6 +64,20 @@ func (p Prepare) Run(ctx context.Context, out io.Writer) error {
 		}
 	}
 	return p.report(out, status)
+}
+
+// beginReceipt returns the receipt of this start. Empty: the volume cannot store one.
+func (p Prepare) beginReceipt(ctx context.Context, status v1alpha1.VolumeStatus, out io.Writer) string {
+	content := ""
+	if status.State != v1alpha1.VolumeDatabaseDamaged && status.State != v1alpha1.VolumeNotChecked {
+		content = chromadb.ContentIn(ctx, p.Folder)
+	}
+	_, started, err := state.ChangeReceipt(p.Folder, func(r receipt.Receipt) receipt.Receipt { return r.AtStart(content) })
+	if err != nil {
+		fmt.Fprintln(out, err)
+		return ""
+	}
+	return started.String()
 }
 
 // failed returns the status after an error, as for a database that does not open.

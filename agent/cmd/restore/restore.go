@@ -117,8 +117,11 @@ func downloadFiles(
 		return strings.Join(slices.Concat([]string{summary}, done.Warnings, chosen.Warnings), " "), nil
 	}
 	sentences := []string{restored(chosen)}
-	if incomplete := chosen.Incomplete; len(incomplete) > 0 {
-		sentences = append(sentences, "It is incomplete: it lacks vectors of "+strings.Join(incomplete, ", ")+".")
+	switch lacking := strings.Join(chosen.Incomplete, ", "); {
+	case chosen.Behind != "":
+		sentences = append(sentences, "It is incomplete: it lacks writes of "+lacking+".")
+	case lacking != "":
+		sentences = append(sentences, "It is incomplete: it lacks vectors of "+lacking+".")
 	}
 	return strings.Join(sentences, " "), repo.RestoreFiles(ctx, chosen.Backup, folder, report.Log(out))
 }

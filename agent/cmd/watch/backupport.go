@@ -15,6 +15,8 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/agent/volume/state"
+	"github.com/function-chroma/function-chroma/internal/receipt"
 	"github.com/function-chroma/function-chroma/internal/report"
 )
 
@@ -82,6 +84,7 @@ func (s *sidecar) export(response http.ResponseWriter, request *http.Request) {
 		return
 	}
 	if keeper.HasUnknownFormat(request.Context(), s.Folder) {
+		s.giveReceipt(response, request)
 		http.Error(response, backupport.ErrUnknownFormat.Error(), http.StatusNotImplemented)
 		return
 	}
@@ -93,6 +96,7 @@ func (s *sidecar) export(response http.ResponseWriter, request *http.Request) {
 		}
 		defer func() { s.steps.exports.Count(began, time.Now()) }()
 	}
+	s.giveReceipt(response, request)
 	// Each page is garbage at once. With the agent's small heap, the garbage collector would take more time than the copy.
 	ballast := make([]byte, 8<<20)
 	defer runtime.KeepAlive(ballast)
@@ -113,6 +117,18 @@ func (s *sidecar) export(response http.ResponseWriter, request *http.Request) {
 	default:
 		panic(http.ErrAbortHandler) // The client sees that the copy is incomplete.
 	}
+}
+
+// giveReceipt for a copy. A volume that cannot store it is still backed up.
+func (s *sidecar) giveReceipt(response http.ResponseWriter, request *http.Request) {
+	asked, given := backupport.QuestionIn(request), backupport.Receipts{}
+	_ = s.locked(func() (err error) {
+		given.Before, given.After, err = state.ChangeReceipt(s.Folder, func(r receipt.Receipt) receipt.Receipt {
+			return r.Next(asked.Newest, asked.GivenUp)
+		})
+		return err
+	})
+	given.Write(response.Header())
 }
 
 // A sender stops if the client does not read for a minute. SQLite cannot shorten its WAL while a copy is open.

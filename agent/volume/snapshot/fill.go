@@ -14,6 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/repair"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
+	"github.com/function-chroma/function-chroma/internal/receipt"
 )
 
 // Fill an empty volume with the files of a copy, and say whether it was empty. The database comes last, so an
@@ -27,6 +28,10 @@ func Fill(ctx context.Context, folder string, restore func(folder string) error)
 	}
 	from := filepath.Join(folder, volume.FillFolder)
 	if err := restore(from); err != nil {
+		return true, err
+	}
+	// A user's own snapshot of a folder has the receipt of its volume, and would seem to be behind the later backups.
+	if _, _, err := state.ChangeReceipt(from, func(receipt.Receipt) receipt.Receipt { return receipt.Receipt{} }); err != nil {
 		return true, err
 	}
 	if repair.HasRemains(folder) {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/receipt"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/internal/versions"
 )
@@ -35,6 +36,8 @@ type Lasting struct {
 	Erased *v1alpha1.CompactResult `json:"erased,omitempty"`
 	// BackedUp is when the last successful backup was started.
 	BackedUp time.Time `json:"backedUp,omitzero"`
+	// Receipt of the last backup or step that the volume has given.
+	Receipt receipt.Receipt `json:"receipt,omitzero"`
 	// RestartedFor is the entry of the log for which the agent has last asked for a restart.
 	RestartedFor int64 `json:"restartedFor,omitempty"`
 }

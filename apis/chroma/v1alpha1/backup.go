@@ -161,6 +161,12 @@ type BackupStatus struct {
 	// Replacement is the ID of the last restore that had replaced the volume when this backup began.
 	// +optional
 	Replacement string `json:"replacement,omitempty"`
+	// Receipt names the state of the volume that is in the backup. Only the function and the agent read it.
+	// +optional
+	Receipt string `json:"receipt,omitempty"`
+	// Behind is set if the volume had gone back in time. This backup is then incomplete.
+	// +optional
+	Behind *NewerBackup `json:"behind,omitempty"`
 	// Agents of Vald with the numbers of their vectors, by the name of the Pod. Of very many agents, some are left out.
 	// +optional
 	// +mapType=atomic

@@ -21,3 +21,15 @@ type BackupLoss struct {
 	// +optional
 	Agent string `json:"agent,omitempty"`
 }
+
+// A NewerBackup has writes that the volume has lost.
+type NewerBackup struct {
+	// Snapshot is the ID of that backup.
+	Snapshot string `json:"snapshot"`
+	// Time of that backup.
+	// +optional
+	Time metav1.Time `json:"time,omitzero"`
+	// Receipt of that backup.
+	// +optional
+	Receipt string `json:"receipt,omitempty"`
+}

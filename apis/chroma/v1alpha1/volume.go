@@ -72,6 +72,9 @@ type VolumeStatus struct {
 	// HistoryShortened: the volume was short of space, so the log keeps less history than spec.storage.history.
 	// +optional
 	HistoryShortened bool `json:"historyShortened,omitempty"`
+	// Receipt names the state of the volume at the last start. The function compares it with that of the last backup.
+	// +optional
+	Receipt string `json:"receipt,omitempty"`
 	// Needs of the server for space and memory. Not set: it has enough.
 	// +optional
 	Needs *Needs `json:"needs,omitempty"`

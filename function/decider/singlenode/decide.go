@@ -19,6 +19,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/decider/singlenode/pvc"
 	"github.com/function-chroma/function-chroma/function/decider/singlenode/versioning"
 	"github.com/function-chroma/function-chroma/function/feature"
+	"github.com/function-chroma/function-chroma/function/feature/backup"
 	"github.com/function-chroma/function-chroma/function/feature/gateway"
 	"github.com/function-chroma/function-chroma/function/feature/restore"
 	"github.com/function-chroma/function-chroma/function/shared/ledger"
@@ -93,9 +94,9 @@ func (a assessment) result(d decision) (reconcile.Result, error) {
 	ofGateway, routing := a.gateway.Decide(a.featureInput(finding.GatewayReady), a.serverForGateway(d))
 	d.routing = routing
 	next := a.nextMemory(d)
-	ofServer, server := a.serverResult(d, next.refusals.agent)
 	saved := a.memory.backups.With(a.Now, a.continuous.Saved()...)
 	ofBackups, attempts := a.backups.Decide(a.featureInput(finding.BackupReady), a.serverForBackups(d), saved)
+	ofServer, server := a.serverResult(d, next.refusals.agent, attempts)
 	ofContinuous := a.continuous.Decide(a.featureInput(finding.ContinuousBackupReady), a.serverForContinuous(d))
 	ofHistory := history.Decide(a.featureInput(finding.HistoryKept), a.chroma.Spec, historyIn(d.volume))
 	ofCompaction, compactions := a.compaction.Decide(a.featureInput(finding.Compacted), d.pod.compaction)
@@ -127,7 +128,9 @@ func (a assessment) result(d decision) (reconcile.Result, error) {
 }
 
 // serverResult returns the part of the server and its volume, and the finding of the condition ServerReady.
-func (a assessment) serverResult(d decision, withoutAgent chroma.Retry) (feature.Result, finding.Finding) {
+func (a assessment) serverResult(
+	d decision, withoutAgent chroma.Retry, backups backup.Attempts,
+) (feature.Result, finding.Finding) {
 	resources, table := a.desiredResources(d), a.serverTable()
 	for i, row := range table {
 		if slices.Contains(d.routing.Switching, row.Role) {
@@ -141,6 +144,7 @@ func (a assessment) serverResult(d decision, withoutAgent chroma.Retry) (feature
 	if isReplaced && (data.Reason == finding.IndexNotBuilt || data.Reason == finding.IndexLacksRoom) {
 		data = finding.Finding{} // The next Pod builds the index.
 	}
+	data = a.unlessOutdated(data, d.volume, backups)
 	questions := a.questions()
 	maps.Copy(questions, d.pod.questions)
 	maps.Copy(questions, a.pod.mountQuestions(a.Now))

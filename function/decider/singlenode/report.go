@@ -10,6 +10,7 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/decider/singlenode/objects"
+	"github.com/function-chroma/function-chroma/function/feature/backup"
 	"github.com/function-chroma/function-chroma/function/feature/compaction"
 	"github.com/function-chroma/function-chroma/function/shared/protocol"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
@@ -98,6 +99,9 @@ func (p *serverPod) readReports() {
 			p.report, since = changed, at
 		}
 	}
+	if prepared != nil { // A later report is about the same start.
+		p.report.Receipt = prepared.Receipt
+	}
 }
 
 // reportAfter withdraws the promise of a report if the Pod runs another product or a version of an unknown data format,
@@ -173,6 +177,19 @@ func (w world) reportFinding(volume chroma.VolumeStatus) finding.Finding {
 		if version := w.pod.versionOf(w.pod.sentImage()); compatibility.FormatOf(version) == compatibility.FormatUnknown {
 			found.Facts["new-version"] = version.Title()
 		}
+	}
+	return found
+}
+
+// unlessOutdated returns what was found about the data, unless the volume has gone back in time. Only data that is gone
+// or unreadable is worse.
+func (w world) unlessOutdated(found finding.Finding, volume *chroma.VolumeStatus, last backup.Attempts) finding.Finding {
+	if volume == nil || w.chroma.Spec.Backup == nil || found.Reason == finding.DataMissing ||
+		found.Reason == finding.DatabaseDamaged {
+		return found
+	}
+	if ahead, isBehind := last.Ahead(volume.Receipt, w.continuous.Ahead()); isBehind {
+		return finding.OfOutdatedVolume(ahead)
 	}
 	return found
 }

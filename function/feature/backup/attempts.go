@@ -202,7 +202,12 @@ func (a Attempts) finding(of Kind, now time.Time) finding.Finding {
 func incompleteFinding(backup *chroma.BackupStatus) finding.Finding {
 	names := strings.Join(backup.IncompleteCollections(), ", ")
 	facts := finding.Facts{"snapshot": fmt.Sprintf("%.8s", backup.Snapshot), "lacking": "vectors of " + names}
-	if backup.Method == chroma.BackupThroughAPI {
+	switch {
+	case backup.Behind != nil:
+		facts["lacking"] = "writes of " + names
+		facts.Set(finding.RestartCompletesLog, false)
+		facts.Set(finding.BehindBackups, true)
+	case backup.Method == chroma.BackupThroughAPI:
 		facts["lacking"] = "all or a part of " + names
 		facts.Set(finding.RestartCompletesLog, false) // Its log is not the cause, so a restart is no fix.
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/shared/protocol"
@@ -26,6 +27,12 @@ func (b Backup) Saved() (saved []*chroma.BackupStatus) {
 		}
 	}
 	return saved
+}
+
+// Ahead returns the backup whose writes the volume lacks, as far as the Pod has found one.
+func (b Backup) Ahead() chroma.NewerBackup {
+	events, _ := eventsOf(ptr.Deref(b.activePod(), corev1.Pod{}))
+	return events.Ahead
 }
 
 // owns says whether a Pod is not that of an earlier Chroma with the same name.

@@ -66,6 +66,9 @@ func Lacks(backup *chroma.BackupStatus) string {
 	for _, one := range backup.IncompleteCollections() {
 		missing = append(missing, terminal.Escape(one))
 	}
+	if backup.Behind != nil {
+		return "lacks writes of " + strings.Join(missing, ", ")
+	}
 	if ThroughAPI(backup) {
 		return "lacks all or part of " + strings.Join(missing, ", ")
 	}
