@@ -1158,6 +1158,16 @@ spec:
                 - completed
                 - total
                 type: object
+              restarts:
+                additionalProperties:
+                  items:
+                    format: date-time
+                    type: string
+                  type: array
+                description: Restarts has the last three restarts of each agent that
+                  no user has handled, the latest first.
+                type: object
+                x-kubernetes-map-type: atomic
               restore:
                 description: Restore is the state of the last restore.
                 properties:

@@ -34,6 +34,8 @@ const VariableValdRestarts = "VALD_RESTARTS"
 // A ValdRestart is the last start of an agent that has served before. The API of Vald does not show it.
 type ValdRestart struct {
 	Time time.Time `json:"time"`
+	// Earlier restarts, the latest first. An agent can have lost its index at one of them, and saved a new one since.
+	Earlier []time.Time `json:"earlier,omitempty"`
 	// Restored is the number of vectors that the agent had after a restore that no backup has followed.
 	Restored int64 `json:"restored,omitempty"`
 }

@@ -48,6 +48,8 @@ type Backup struct {
 	isMeantEmpty bool
 	// hasCount tells an empty backup from one whose records nobody has counted.
 	hasCount bool
+	// before has earlier sizes of the same object, the latest first.
+	before []size
 	// recordedLosses has the values of tagLoss. Empty: they follow from the earlier backups.
 	recordedLosses []string
 	// confirmed is the chain whose loss a user has accepted with this backup.

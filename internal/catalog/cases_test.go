@@ -128,7 +128,7 @@ func TestLossNamesNewestStateWithRecords(t *testing.T) {
 		s := newWorld(t).server("a", tc.full)
 		full := s.backUp().Snapshot
 		s.stepsTo(tc.steps...)
-		for _, records := range []int{10, 10, 5000} {
+		for _, records := range []int{10, 10, 600} {
 			s.write(records)
 			loss := ptr.Deref(s.backUp().Loss, v1alpha1.BackupLoss{})
 			if diff := cmp.Diff(tc.want, advice{loss.Records, loss.Snapshot != full, loss.At != nil}); diff != "" {
@@ -144,6 +144,44 @@ func TestLossNamesNewestStateWithRecords(t *testing.T) {
 			if _, err := s.list().Choose(Choice{Of: "demo", Snapshot: loss.Snapshot}); err != nil {
 				t.Errorf("%s: %v", name, err)
 			}
+		}
+	}
+}
+
+func TestRebuildIsNoLoss(t *testing.T) {
+	// A state has the records of each collection. A full backup follows it, or with a leading zero a step.
+	for name, tc := range map[string]struct {
+		states [][]int
+		loss   bool
+	}{
+		"BetweenTwoBackups":   {[][]int{{100_000}, {0, 150_000}, {0, 199_999}, {0, 99_999}, {99_999}}, false},
+		"FewerRecords":        {[][]int{{1000}, {0, 1000, 600}, {0, 600}, {700}}, false},
+		"BackupAtPeak":        {[][]int{{1000}, {1000, 999}, {999}}, false},
+		"ForSeveralDays":      {[][]int{{1000}, {1000, 300}, {1000, 800}, {1000, 800}, {0, 800}, {800}}, false},
+		"NewIDs":              {[][]int{{1000}, {1999}, {999}}, false},
+		"TooFewRecords":       {[][]int{{1000}, {0, 1000, 400}, {0, 400}, {400}}, true},
+		"NewCollectionGone":   {[][]int{{1000}, {0, 1000, 5000}, {0, 1000}, {1000}}, true},
+		"LargeCollectionGone": {[][]int{{10}, {10, 1000}, {10, 1000}, {10}}, true},
+		"DeletionAfterGrowth": {[][]int{{600}, {1000}, {1000}, {400}}, true},
+		"DeletionAfterImport": {[][]int{{0}, {0, 1000}, {0, 400}, {400}}, true},
+	} {
+		s := newWorld(t).server("a", 0)
+		var last v1alpha1.BackupStatus
+		for _, state := range tc.states {
+			isStep, records := len(state) > 1 && state[0] == 0, 0
+			s.collections = 0
+			for _, count := range state {
+				records, s.collections = records+count, s.collections+min(count, 1)
+			}
+			if isStep {
+				s.stepsTo(records)
+				continue
+			}
+			s.write(records)
+			last = s.backUp()
+		}
+		if got := last.Loss != nil; got != tc.loss {
+			t.Errorf("%s: want a loss: %v, got %+v", name, tc.loss, last)
 		}
 	}
 }

@@ -70,12 +70,13 @@ func (c Catalog) Draft(request Request, has Contents, now time.Time) Draft {
 	d.losses = c.LossesAt(d.Backup)
 	last, found := c.Previous(of)
 	d.origin = nextOrigin(request.Origin, last.origin)
-	if found {
-		d.noteRestore(c, request, c.lastFull(last))
-		if last.UID != of.UID && last.Records > has.Records && !d.isDeclared {
-			d.larger = &last
-		}
+	if found && last.UID == of.UID && !d.isDeclared {
+		d.before = c.lastFull(last).sizesBefore(has)
 	}
+	if found && last.UID != of.UID && last.Records > has.Records && !d.isDeclared {
+		d.larger = &last
+	}
+	d.noteRestore(request.Restored)
 	d.confirm(request.ConfirmLoss)
 	if keepsOldData { // The user may have named an earlier backup than the last one.
 		d.losses = slices.DeleteFunc(d.losses, func(one Loss) bool { return one.Before.chain == ahead.chain })
@@ -89,20 +90,10 @@ func (c Catalog) Draft(request Request, has Contents, now time.Time) Draft {
 	return d
 }
 
-// noteRestore ends a warning after a restore of its backup, or after another restore that has brought the numbers
-// back. Without a restore, the same numbers can be those of other records. For a lost index they prove nothing even
-// with one, because the restore can have been before the loss.
-func (d *Draft) noteRestore(c Catalog, request Request, last Backup) {
-	restored := request.Restored
-	source, isKnown := lastWhere(c.byName[d.Of], func(b Backup) bool {
-		return restored.Snapshot != "" && strings.HasPrefix(b.ID, restored.Snapshot)
-	})
-	isFirstSince := d.isDeclared || request.Replacement == "" && restored.Time.After(last.Time)
+// noteRestore ends a warning after a restore of its backup, even if clients have deleted records since.
+func (d *Draft) noteRestore(restored Restore) {
 	for i := range d.losses {
-		loss := &d.losses[i]
-		ofItsBackup := loss.remedy().isRestoredBy(restored.Snapshot) && restored.Time.After(loss.Seen)
-		mayHaveThem := loss.Agent == "" && (!isKnown || !isLoss(loss.remedy().Records, source.Records))
-		if ofItsBackup || mayHaveThem && isFirstSince && loss.isRefilledAt(d.Backup) {
+		if loss := &d.losses[i]; loss.remedy().isRestoredBy(restored.Snapshot) && restored.Time.After(loss.Seen) {
 			loss.State = LossRefilled
 		}
 	}

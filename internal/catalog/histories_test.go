@@ -12,7 +12,8 @@ import (
 	"time"
 )
 
-// TestHistories has wrong clocks, two owners, backups that overlap, unreadable snapshots, losses and replaced volumes.
+// TestHistories has wrong clocks, two owners, backups that overlap, unreadable snapshots, losses, replaced volumes,
+// volumes that go back, and clients that rebuild their data.
 func TestHistories(t *testing.T) {
 	count, err := strconv.Atoi(os.Getenv("CATALOG_HISTORIES"))
 	if err != nil {
@@ -25,7 +26,7 @@ func TestHistories(t *testing.T) {
 		h.play()
 	}
 	t.Log(seen)
-	for _, outcome := range []string{"answer", "question", "deletion", "loss", "replacement"} {
+	for _, outcome := range []string{"answer", "question", "deletion", "loss", "replacement", "revert", "rebuild"} {
 		if seen[outcome] < count {
 			t.Errorf("want each outcome once in a history on average, got %v", seen)
 		}
@@ -55,13 +56,17 @@ func (h *history) play() {
 	h.servers, h.losses, h.deleting = []*server{h.server("a", 1000)}, map[string]string{}, h.checkDeletion
 	for i := range 16 {
 		s := h.servers[h.IntN(len(h.servers))]
-		switch event := h.IntN(26); {
+		switch event := h.IntN(32); {
 		case event == 0: // A drill, or a successor.
 			h.servers = append(h.servers[:h.IntN(2)], h.server(fmt.Sprint("owner", i), 1000))
 		case event == 1:
 			s.lineage += "+"
-		case event < 4:
+		case event < 5:
 			h.loseRecords(s)
+		case event >= 29:
+			h.rebuild(s)
+		case event >= 26:
+			h.revertVolume(s)
 		case event >= 24:
 			h.replaceVolume(s)
 		case event < 12:
@@ -151,6 +156,72 @@ func (h *history) replaceVolume(s *server) {
 	}
 }
 
+// rebuild a collection beside the old one, with a step or a full backup at the peak.
+func (h *history) rebuild(s *server) {
+	h.seen["rebuild"]++
+	clear(h.unreadable)
+	old := max(s.records, 100)
+	s.write(old)
+	s.backUp()
+	known, built := h.lossesOf(s), old/2+1+h.IntN(old/2)
+	s.collections++
+	s.stepsTo(old+built/2, old+built)
+	if h.IntN(2) == 0 {
+		s.backUp()
+	}
+	s.collections--
+	s.stepsTo(built)
+	s.backUp()
+	s.follow()
+	for _, loss := range h.lossesOf(s) {
+		if loss.State == LossOpen && !known.needs(loss.Before) {
+			h.failf("a rebuild counts as a loss after %s", loss.Before.ID)
+		}
+	}
+}
+
+func (h *history) lossesOf(s *server) Losses {
+	last, _ := h.list().Previous(demo(s.uid))
+	return h.list().LossesAt(last)
+}
+
+// revertVolume to a state from before a full backup or a step. Clients then write more than the volume has lost.
+func (h *history) revertVolume(s *server) {
+	h.seen["revert"]++
+	defer s.follow()
+	clear(h.unreadable)
+	s.backUp()
+	s.stepsTo(s.records + 1)
+	snapshot, isIdle := *s, h.IntN(4) == 0
+	if !isIdle {
+		s.stepsTo(s.records + 1)
+	}
+	if isIdle || h.IntN(2) == 0 {
+		s.backUp()
+	}
+	newest, _ := h.list().Previous(demo(s.uid))
+	hasLost := h.truth[newest.lastSnapshot()].writes > snapshot.writes // A clock that goes back stops the steps.
+	s.goBack(snapshot)
+	for range 1 + h.IntN(3) {
+		s.stepsTo(s.records+1, s.records+2)
+		if got := s.backUp(); (got.Behind != nil) != hasLost {
+			h.failf("the volume has lost writes: %v, but the backup is %+v", hasLost, got)
+		}
+		if last, _ := h.list().Previous(demo(s.uid)); hasLost && last.lastSnapshot() != newest.lastSnapshot() {
+			h.failf("the last backup is %s instead of %s", last.lastSnapshot(), newest.lastSnapshot())
+		}
+	}
+	if !hasLost {
+		return
+	}
+	s.write(s.records) // The choice counts as the newest write.
+	read, upload := s.beginBackup(newest.ID)
+	read()
+	if got := upload(); got.Behind != nil || got.ConfirmedLoss != newest.ID {
+		h.failf("want a confirmation of %s, got %+v", newest.ID, got)
+	}
+}
+
 // newerThan returns a stored snapshot that certainly has newer data.
 func (h *history) newerThan(is truth, except []string) string {
 	for _, s := range h.stored {
@@ -224,8 +295,21 @@ func (h *history) checkWarnings() {
 	all := h.list()
 	for chain, uid := range h.losses {
 		last, _ := all.Previous(demo(uid))
-		if !slices.ContainsFunc(all.LossesAt(last), func(l Loss) bool { return l.Before.chain == chain && l.State == LossOpen }) {
+		if !slices.ContainsFunc(all.LossesAt(last), func(l Loss) bool {
+			return l.Before.chain == chain && (l.State == LossOpen || h.hasRecordsAgain(l, uid))
+		}) {
 			h.failf("the warning about %s has ended at %s", chain, last.lastSnapshot())
 		}
 	}
+}
+
+// hasRecordsAgain says whether a backup after a loss had nine tenths of the missing records.
+func (h *history) hasRecordsAgain(l Loss, uid string) bool {
+	before := h.truth[l.Before.lastSnapshot()]
+	for _, is := range h.truth {
+		if is.uid == uid && is.began.After(before.saved) && 10*is.records >= 9*l.remedy().Records {
+			return true
+		}
+	}
+	return false
 }

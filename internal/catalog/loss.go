@@ -15,9 +15,9 @@ const lossPeriod = 7 * 24 * time.Hour
 type LossState string
 
 const (
-	// LossOpen has neither been restored nor confirmed.
+	// LossOpen is not confirmed, and its records are not back.
 	LossOpen LossState = "open"
-	// LossRefilled has no warning. The backup is still kept, because the restore can have been of a part.
+	// LossRefilled has no warning. The backup is still kept, because the records can be other ones.
 	LossRefilled LossState = "refilled"
 )
 
@@ -123,26 +123,35 @@ func (c Catalog) LossesAt(b Backup) Losses {
 		return nil
 	}
 	if b.Steps != nil {
-		return c.LossesAt(c.lastFull(b)).after(b, b)
+		return c.lossesAfter(b, b)
 	}
 	recorded := parseLosses(c, b)
 	last, found := previous(c.before(b), b.UID)
 	if !found || len(b.recordedLosses) > 0 && (!b.overlapped(last.Full()) || b.abandons(&last)) {
 		return recorded
 	}
-	derived := c.LossesAt(c.lastFull(last)).after(last, b)
+	derived := c.lossesAfter(last, b)
 	return append(recorded, slices.DeleteFunc(derived, func(l Loss) bool { return recorded.needs(l.Before) })...)
 }
 
-// after returns the losses that count after one more comparison.
-func (l Losses) after(last, b Backup) Losses {
+// lossesAfter returns the losses that count after one more comparison.
+func (c Catalog) lossesAfter(last, b Backup) Losses {
+	l := c.LossesAt(c.lastFull(last))
 	next := Loss{Before: last, Seen: b.Time, Left: min(last.recordsLeft(), b.Records)}
 	if last.Steps != nil && last.UID == b.UID && (chain{last.Steps.Full, &last}).outlasts(&b) {
 		next.Left = last.recordsLeft() // The steps can have added records after the backup.
 	}
 	next.Agent, next.State = lostAgent(last, b)
+	if next.Agent == "" && last.isRebuiltTo(size{next.Left, b.Collections}) {
+		next.State = LossRefilled
+	}
 	if (next.Agent != "" || isLoss(last.mostRecords(), next.Left)) && !l.needs(last) && !b.abandons(&last) {
 		l = append(l, next)
+	}
+	for i := range l { // Numbers prove nothing about a lost index: the other agents can have its vectors.
+		if l[i].Agent == "" && l[i].isRefilledAt(b) {
+			l[i].State = LossRefilled
+		}
 	}
 	return slices.DeleteFunc(l, func(one Loss) bool {
 		// The backup of an earlier object stays for ever, so it is named until its records are back.

@@ -102,6 +102,9 @@ func (b Backup) snapshot() Snapshot {
 	if b.isMeantEmpty {
 		tags = append(tags, tagMeantEmpty)
 	}
+	for _, earlier := range b.before {
+		tags = append(tags, tag(tagBefore, earlier))
+	}
 	for _, loss := range b.recordedLosses {
 		tags = append(tags, tag(tagLoss, loss))
 	}
@@ -161,7 +164,7 @@ func (s Snapshot) backup() Backup {
 		chain: cmp.Or(s.Original, s.ID), hasCount: s.text(tagRecords) != "",
 		recordedLosses: s.values(tagLoss), confirmed: s.text(tagConfirmed),
 		branch: s.branch(), isDeclared: slices.Contains(s.Tags, tagDeclared),
-		origin: arguments.ParseOrigin(s.text(tagOrigin)),
+		origin: arguments.ParseOrigin(s.text(tagOrigin)), before: parseSizes(s.values(tagBefore)),
 	}
 	// Earlier releases wrote only the first two tags.
 	b.isMeantEmpty = b.Records == 0 && (b.isDeclared || b.confirmed != "" || slices.Contains(s.Tags, tagMeantEmpty))

@@ -13,6 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/coverage"
+	"github.com/function-chroma/function-chroma/internal/receipt"
 )
 
 // A world has a repository, and servers that do what the agent does with a catalog. It knows the true age of all data.
@@ -44,6 +45,9 @@ type server struct {
 
 	uid, lineage    string
 	writes, records int
+	collections     int
+	// volume has the last receipt.
+	volume receipt.Receipt
 	// followed is the full backup that the steps continue, and last their end.
 	followed *Backup
 	last     LastStep
@@ -63,7 +67,7 @@ func newWorld(t *testing.T) *world {
 }
 
 func (w *world) server(uid string, records int) *server {
-	return &server{world: w, uid: uid, lineage: uid, records: records}
+	return &server{world: w, uid: uid, lineage: uid, records: records, volume: receipt.Receipt{Volume: uid}}
 }
 
 func (w *world) clock() time.Time {
@@ -100,6 +104,15 @@ func (w *world) forget(ids []string) {
 // write until the server has a number of records.
 func (s *server) write(records int) { s.writes, s.records = s.writes+1, records }
 
+func (s *server) content() string { return fmt.Sprint(s.writes) }
+
+// goBack to an earlier state of the same volume, and start.
+func (s *server) goBack(to server) {
+	s.writes, s.records, s.lineage, s.followed = to.writes, to.records, to.lineage, nil
+	s.volume = to.volume.With(s.content())
+	s.tellf("%s goes back to %d writes", s.uid, s.writes)
+}
+
 // replace the volume with older data, and return the server of the old one. The choice counts as the newest write.
 func (s *server) replace(records int) (old *server) {
 	old = new(*s)
@@ -107,6 +120,7 @@ func (s *server) replace(records int) (old *server) {
 	s.write(records)
 	s.replacement, s.restored = fmt.Sprint("restore", s.writes), Restore{Time: s.now}
 	s.lineage, s.undone, s.followed = s.uid+s.replacement, s.writes, nil
+	s.volume = receipt.Receipt{Volume: s.lineage}
 	s.tellf("%s gets a new volume with %d records", s.uid, records)
 	return old
 }
@@ -122,7 +136,10 @@ func (s *server) beginBackup(confirm string) (read func(), upload func() v1alpha
 		is.writes, is.records = s.writes, s.records
 		s.tellf("%s reads %d writes with the skew %s", s.uid, s.writes, s.skew)
 		request := Request{Of: demo(s.uid), ConfirmLoss: confirm, Replacement: s.replacement, Restored: s.restored, Origin: s.origin}
+		newest, _ := earlier.Previous(request.Of)
+		request.Volume, s.volume = s.volume, s.volume.Next(newest.Receipt, earlier.GivenUp(request))
 		draft = earlier.Draft(request, Contents{
+			Receipt: s.volume.With(s.content()), Collections: s.collections,
 			Image: "chroma", Records: s.records, Copied: at, Lineage: s.lineage, Position: int64(s.writes - s.undone),
 			History: coverage.Span{From: at.Add(-time.Hour), To: at},
 		}, at)
@@ -144,12 +161,12 @@ func (s *server) backUp() v1alpha1.BackupStatus {
 func (s *server) follow() {
 	all := s.list()
 	newest, found := all.ToContinue(demo(s.uid), s.lineage)
-	if !found || all.Doubt(newest) != nil {
+	if _, isBehind := all.Ahead(demo(s.uid), s.volume); isBehind || !found || all.Doubt(newest) != nil {
 		s.followed = nil
 		return
 	}
 	steps := ptr.Deref(newest.Steps, Steps{})
-	s.followed, s.last = newest.Full(), LastStep{Number: steps.Count, Time: newest.Time, Peak: steps.Peak}
+	s.followed, s.last = newest.Full(), LastStep{Number: steps.Count, Time: newest.Time, Peak: steps.Peak, Receipt: newest.Receipt}
 	if newest.Steps != nil {
 		s.last.Records = newest.Records
 	}
@@ -165,7 +182,11 @@ func (s *server) step() {
 		return
 	}
 	peak := s.last.PeakAfter(*s.followed, s.records, at.Add(-time.Second))
-	s.last = LastStep{Number: s.last.Number + 1, Time: at, Position: int64(s.writes - s.undone), Records: s.records, Peak: peak}
+	s.volume = s.volume.Next(s.last.Receipt, receipt.Receipt{})
+	s.last = LastStep{
+		Number: s.last.Number + 1, Time: at, Position: int64(s.writes - s.undone), Records: s.records, Peak: peak,
+		Collections: s.collections, Receipt: s.volume.With(s.content()),
+	}
 	s.add(s.last.SnapshotAfter(*s.followed), truth{uid: s.uid, chain: s.followed.ID, writes: s.writes, records: s.records, began: s.now})
 }
 

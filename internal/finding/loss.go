@@ -28,7 +28,8 @@ func lossEntry() Entry {
 		do("To go back to that time instead, and give up all later writes", steps+replace),
 		do("To end the warning, if you do not need the records", confirm)).
 		because("A backup had less than half the records of the one before, or an agent of Vald lost its index. " +
-			"The warning ends when you restore the records or confirm the loss, or after a week. New records do not end it.")
+			"The warning ends when you restore that backup or confirm the loss, or after a week. " +
+			"After a deletion, it also ends with the first full backup that has nine tenths of the missing records again.")
 }
 
 // OfLoss describes a backup that has a loss. It assumes that the larger backup has the same method. If not, the restore

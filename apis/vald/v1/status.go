@@ -74,6 +74,11 @@ type ValdOperatorReleaseStatus struct {
 	// +mapType=atomic
 	FirstStarts map[string]metav1.Time `json:"firstStarts,omitempty"`
 
+	// Restarts has the last three restarts of each agent that no user has handled, the latest first.
+	// +optional
+	// +mapType=atomic
+	Restarts map[string][]metav1.Time `json:"restarts,omitempty"`
+
 	// LossHandledAt is the time of the last successful restore, or of the last backup that confirmed a loss.
 	// +optional
 	LossHandledAt *metav1.Time `json:"lossHandledAt,omitempty"`

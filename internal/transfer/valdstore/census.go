@@ -24,7 +24,7 @@ type Baseline struct {
 type Census struct {
 	Counts  map[string]int64
 	Samples map[string]string
-	// Lost agents had vectors at the baseline, and have lost their index since.
+	// Lost agents had vectors at the baseline, and have restarted without them since.
 	Lost []string
 	// StartedEmpty are agents that have restarted without an index, and may have had one. They get no sample, so that
 	// the next backup judges the restart again.
@@ -52,13 +52,16 @@ func (s *Store) Census(ctx context.Context, before Baseline) (Census, error) {
 	census := Census{Counts: map[string]int64{}, Samples: map[string]string{}}
 	for i, m := range r.members {
 		census.Counts[m.name] = m.tally.Load().count
-		restart, restarted := before.unjudgedRestart(m.name)
-		startedEmpty := restarted && !m.tally.Load().hasVectorBefore(restart.Time)
+		emptyAt, startedEmpty := before.emptyStart(m.name, m.tally.Load())
+		hasRestarted := before.Restarts[m.name].Time.After(before.Time)
 		switch {
-		case lacksSample[i], startedEmpty && before.hadVectors(m.name):
+		case lacksSample[i] && hasRestarted, startedEmpty && before.hadVectors(m.name, emptyAt):
 			census.Lost = append(census.Lost, m.name)
-		case startedEmpty && r.hasVectorBefore(restart.Time): // Otherwise the whole Vald was filled after the restart.
+		case startedEmpty && r.hasVectorBefore(emptyAt): // Otherwise the whole Vald was filled after the restart.
 			census.StartedEmpty = append(census.StartedEmpty, m.name)
+			continue
+		case lacksSample[i]: // Clients have replaced its vectors, unless the function has yet to report a restart.
+			census.Samples[m.name] = unjudged
 			continue
 		}
 		for j, one := range current[i] {
@@ -69,17 +72,28 @@ func (s *Store) Census(ctx context.Context, before Baseline) (Census, error) {
 	return census, nil
 }
 
-// unjudgedRestart returns the restart of an agent, unless a sample shows what the agent had last.
-func (b Baseline) unjudgedRestart(agent string) (_ arguments.ValdRestart, found bool) {
+// unjudged stands in the place of a sample, so that the next backup judges the restarts of the agent by its vectors.
+const unjudged = "?"
+
+// emptyStart returns the last restart from before which an agent has no vector, unless a sample shows what the
+// agent had last.
+func (b Baseline) emptyStart(agent string, has *tally) (at time.Time, found bool) {
 	restart, restarted := b.Restarts[agent]
-	_, hasSample := b.Samples[agent]
-	return restart, restarted && (!hasSample || restart.Restored > 0)
+	sample, hasSample := b.Samples[agent]
+	if !restarted || hasSample && sample != unjudged && restart.Restored == 0 {
+		return at, false
+	}
+	for _, at := range append([]time.Time{restart.Time}, restart.Earlier...) {
+		if !has.hasVectorBefore(at) {
+			return at, true
+		}
+	}
+	return at, false
 }
 
-// hadVectors says whether a restore or a backup has counted vectors before the restart of an agent.
-func (b Baseline) hadVectors(agent string) bool {
-	restart := b.Restarts[agent]
-	return b.Time.Before(restart.Time) && restart.Restored+b.Counts[agent] > 0
+// hadVectors says whether a restore or a backup has counted vectors before a restart of an agent.
+func (b Baseline) hadVectors(agent string, restart time.Time) bool {
+	return b.Time.Before(restart) && b.Restarts[agent].Restored+b.Counts[agent] > 0
 }
 
 func (r *reader) hasVectorBefore(moment time.Time) bool {

@@ -94,6 +94,30 @@ func TestSampleShowsLostIndex(t *testing.T) {
 	}
 }
 
+func TestNewIDsAreNoLostIndex(t *testing.T) {
+	t.Parallel()
+	v, all := newVald(t, 2, 1, plain), vectors(160)
+	v.insert(v.agents[0], all[:40]...)
+	v.insert(v.agents[1], all[40:80]...)
+	last := v.census(Baseline{})
+	longAgo := map[string]arguments.ValdRestart{"agent-1": {Time: time.Now()}}
+	before := Baseline{Time: time.Now(), Counts: last.Counts, Samples: last.Samples, Restarts: longAgo}
+	v.insertNow(v.agents[0], all[80:120])
+	v.insertNow(v.agents[1], all[120:])
+	v.removeFrom(v.agents[0], all[:40])
+	v.removeFrom(v.agents[1], all[40:80])
+	for backup := range 3 {
+		last = v.census(before)
+		if diff := cmp.Diff(Census{Counts: before.Counts}, last, cmpopts.IgnoreFields(last, "Samples")); diff != "" {
+			t.Errorf("backup %d: -want, +got:\n%s", backup, diff)
+		}
+		before.Time, before.Samples = time.Now(), last.Samples
+	}
+	if got := len(parseSample(last.Samples["agent-1"])); got != sampleSize {
+		t.Errorf("want a sample again, got %d vectors", got)
+	}
+}
+
 func TestRestartShowsLostIndexWithoutSample(t *testing.T) {
 	t.Parallel()
 	v, all := newVald(t, 2, 1, plain), vectors(10)
@@ -104,6 +128,7 @@ func TestRestartShowsLostIndexWithoutSample(t *testing.T) {
 		return map[string]arguments.ValdRestart{"agent-1": {Time: timeOf(before), Restored: restored}}
 	}
 	second, counts := []string{"agent-1"}, map[string]int64{"agent-1": 3}
+	twice := map[string]arguments.ValdRestart{"agent-1": {Time: timeOf(8), Earlier: []time.Time{timeOf(5), timeOf(0)}}}
 	doubted := v.census(Baseline{Restarts: restart(5, 0)})
 	for name, tc := range map[string]struct {
 		before Baseline
@@ -116,6 +141,8 @@ func TestRestartShowsLostIndexWithoutSample(t *testing.T) {
 		"EarlierRelease": {Baseline{timeOf(4), counts, nil, restart(5, 0)}, Census{Lost: second}},
 		"FirstBackup":    {Baseline{Restarts: restart(5, 0)}, Census{StartedEmpty: second}},
 		"SecondBackup":   {Baseline{timeOf(9), doubted.Counts, doubted.Samples, restart(5, 0)}, Census{StartedEmpty: second}},
+		"SecondRestart":  {Baseline{Restarts: twice}, Census{StartedEmpty: second}},
+		"ReportedLate":   {Baseline{timeOf(9), counts, map[string]string{"agent-1": unjudged}, restart(5, 0)}, Census{StartedEmpty: second}},
 		"Handled":        {Baseline{timeOf(9), doubted.Counts, doubted.Samples, nil}, Census{}},
 	} {
 		if diff := cmp.Diff(tc.want, v.census(tc.before), cmpopts.IgnoreFields(tc.want, "Counts", "Samples")); diff != "" {

@@ -43,7 +43,34 @@ func (v Vald) LostIndex(ctx context.Context, client *cluster.Client, agents []Ag
 		}
 	}
 	group.Wait()
-	return past.lostIndex(agents)
+	return past.lostIndex(past.withHiddenStarts(agents, func(agent Agent, at time.Time) loading {
+		return v.loadingFromVectors(ctx, client, Start{Time: at, pod: agent.Start.pod})
+	}))
+}
+
+// withHiddenStarts replaces the last start of an agent that has loaded its index with an earlier one at which it had
+// none. The log shows only the last start, so the vectors must tell: loadingAt is intact if one is from before a time.
+func (p Past) withHiddenStarts(agents []Agent, loadingAt func(Agent, time.Time) loading) []Agent {
+	judged := slices.Clone(agents)
+	for i, agent := range agents {
+		if cause, _ := p.lossOf(agent); cause != "" {
+			continue
+		}
+		for _, restart := range p.Status.Restarts[agent.Name] {
+			earlier := agent
+			earlier.Start.Time, earlier.Start.found = restart.Time, nothing
+			if !restart.Time.Before(agent.Start.Time) || loadingAt(agent, restart.Time) != nothing {
+				continue
+			}
+			// Otherwise the whole Vald was filled after the restart.
+			had, _ := p.countBeforeStart(earlier)
+			if had > 0 || slices.ContainsFunc(agents, func(other Agent) bool { return loadingAt(other, restart.Time) == intact }) {
+				judged[i] = earlier
+			}
+			break
+		}
+	}
+	return judged
 }
 
 func (p Past) lostIndex(agents []Agent) finding.Finding {

@@ -145,3 +145,40 @@ func TestLostIndex(t *testing.T) {
 		})
 	}
 }
+
+func TestSecondRestartHidesNoLoss(t *testing.T) {
+	// The second agent has restarted at the hours 3 and 5, and has loaded its index at the last start.
+	for name, tc := range map[string]struct {
+		// oldest has the hour of the oldest vector of each agent.
+		oldest  [2]int
+		counted int64
+		handled int
+		want    finding.Reason
+	}{
+		"KeptItsIndex":      {oldest: [2]int{1, 1}, counted: 9},
+		"OthersHaveOlder":   {oldest: [2]int{1, 4}, want: finding.AgentStartedEmpty},
+		"BackupHadVectors":  {oldest: [2]int{4, 4}, counted: 9, want: finding.AgentLostIndex},
+		"FilledAfterwards":  {oldest: [2]int{4, 4}},
+		"RebuiltAfterwards": {oldest: [2]int{6, 6}},
+		"Handled":           {oldest: [2]int{1, 4}, counted: 9, handled: 4},
+	} {
+		past := Past{Status: valdv1.ValdOperatorReleaseStatus{
+			FirstStarts: map[string]metav1.Time{"0": hour(0), "1": hour(0)},
+			Restarts:    map[string][]metav1.Time{"1": {hour(5), hour(3)}},
+			Backup:      &chroma.BackupStatus{Time: hour(2), Agents: &map[string]int64{"1": tc.counted}},
+		}}
+		past.Status.LossHandledAt = new(hour(tc.handled))
+		agents := []Agent{
+			{Name: "0", Start: Start{Time: hour(0).Time, found: intact}}, {Name: "1", Start: Start{Time: hour(5).Time, found: intact}},
+		}
+		got := past.lostIndex(past.withHiddenStarts(agents, func(agent Agent, at time.Time) loading {
+			if hour(tc.oldest[agent.Name[0]-'0']).Time.Before(at) {
+				return intact
+			}
+			return nothing
+		}))
+		if diff := cmp.Diff(tc.want, got.Reason); diff != "" {
+			t.Errorf("%s: -want, +got:\n%s", name, diff)
+		}
+	}
+}

@@ -55,8 +55,9 @@ func (w world) decideData(
 	server.Restoring, server.Restore = restored.HoldsBackups(), restored.Status
 	status := w.vor.Status
 	status.Restore, status.FirstStarts = restored.Status, agents.FirstStarts(status.FirstStarts)
+	status.Restarts = agents.Restarts(status, w.vor.GetAnnotations())
 	if server.API != nil {
-		server.API.ValdRestarts = agents.Unhandled(status, w.vor.GetAnnotations())
+		server.API.ValdRestarts = restarts.ForBackups(status)
 	}
 	in := feature.Input{State: state, Facts: w.composite(), Previous: feature.Conditions(status.Conditions)[finding.BackupReady]}
 	result, attempts := backups.Decide(in, server, backup.Attempts{Complete: status.Backup, Incomplete: status.IncompleteBackup, Failure: status.BackupFailure})
@@ -67,7 +68,8 @@ func (w world) decideData(
 	}
 	next.Backup, next.IncompleteBackup, next.BackupFailure = attempts.Complete, attempts.Incomplete, attempts.Failure
 	next.Restore, next.NextRestoreID = restored.Status, restored.NextID
-	next.FirstStarts, next.LossHandledAt = status.FirstStarts, restarts.LossHandledAt(w.vor.Status)
+	next.FirstStarts, next.Restarts = status.FirstStarts, status.Restarts
+	next.LossHandledAt = restarts.LossHandledAt(w.vor.Status)
 	return feature.Merge(ofRestore, result), errors.Join(serverErr, agentsErr)
 }
 

@@ -4,6 +4,7 @@ package restarts
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -60,23 +61,48 @@ func (a Agents) FirstStarts(remembered map[string]metav1.Time) map[string]metav1
 // mostAgents keeps the status and the variable of the backups small.
 const mostAgents = 1000
 
-// Unhandled returns the restarts that the next backup must judge.
-func (a Agents) Unhandled(
+// mostRestarts of one agent are remembered, for the same reason.
+const mostRestarts = 3
+
+// Restarts adds the present starts to the remembered restarts, and forgets those that a user has handled. The status
+// must have the present FirstStarts.
+func (a Agents) Restarts(
 	status valdv1.ValdOperatorReleaseStatus, annotations map[string]string,
-) map[string]arguments.ValdRestart {
+) (all map[string][]metav1.Time) {
+	handled, starts := HandledUntil(status, annotations), a.starts()
+	for name, first := range status.FirstStarts {
+		times := slices.DeleteFunc(append([]metav1.Time{starts[name]}, status.Restarts[name]...), func(at metav1.Time) bool {
+			return !at.After(first.Time) || !at.After(handled)
+		})
+		slices.SortFunc(times, func(a, b metav1.Time) int { return b.Compare(a.Time) })
+		times = slices.CompactFunc(times, func(a, b metav1.Time) bool { return a.Equal(&b) })
+		if len(times) == 0 {
+			continue
+		}
+		if all == nil {
+			all = map[string][]metav1.Time{}
+		}
+		all[name] = times[:min(len(times), mostRestarts)]
+	}
+	return all
+}
+
+// ForBackups returns the restarts in a status, which the next backup must judge.
+func ForBackups(status valdv1.ValdOperatorReleaseStatus) map[string]arguments.ValdRestart {
 	var restored map[string]int64
 	last := status.Restore
 	if last != nil && last.Agents != nil && (status.Backup == nil || status.Backup.Time.Before(&last.Time)) {
 		restored = *last.Agents
 	}
-	handled, unhandled := HandledUntil(status, annotations), map[string]arguments.ValdRestart{}
-	for name, start := range a.starts() {
-		first, known := status.FirstStarts[name]
-		if known && start.After(first.Time) && start.After(handled) {
-			unhandled[name] = arguments.ValdRestart{Time: start.UTC(), Restored: restored[name]}
+	all := map[string]arguments.ValdRestart{}
+	for name, times := range status.Restarts {
+		restart := arguments.ValdRestart{Time: times[0].UTC(), Restored: restored[name]}
+		for _, earlier := range times[1:] {
+			restart.Earlier = append(restart.Earlier, earlier.UTC())
 		}
+		all[name] = restart
 	}
-	return unhandled
+	return all
 }
 
 // LossHandledAt returns the next value of that field. It outlasts the restore or the backup that has set it.
