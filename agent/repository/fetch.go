@@ -27,7 +27,8 @@ func (r Repository) Fetch(ctx context.Context, from catalog.Backup, folder strin
 	if downloadErr == nil {
 		return nil
 	}
-	if _, isOfRestic := errors.AsType[*restic.Failure](downloadErr); !isOfRestic && from.Full() != nil {
+	_, isOfRestic := errors.AsType[*restic.Failure](downloadErr)
+	if !isOfRestic && from.Full() != nil || restic.IsArchived(downloadErr) {
 		return downloadErr
 	}
 	all, listErr := r.List(restic.WithConnectTimeout(ctx, ConnectTimeout))

@@ -46,6 +46,9 @@ func (f *Failure) Error() string {
 		}
 		return "the store refuses deletions, so files pile up in the repository. " +
 			"Permit deletions in the bucket, like s3:DeleteObject (" + text + ")"
+	case archived.MatchString(f.original):
+		return "files of the repository have an archive storage class, so no backup that needs them can be read. " +
+			"Remove the lifecycle rule of the bucket, and move the files back to a standard class (" + text + ")"
 	case strings.Contains(f.original, damagedLock):
 		return "a lock of the repository is damaged. Make sure that no other restic uses the repository, " +
 			"and run restic unlock --remove-all (" + text + ")"
@@ -101,6 +104,9 @@ func LacksBucket(err error) bool { return missingBucket.MatchString(causeOf(err)
 func DoesNotOpen(err error) bool {
 	return LacksBucket(err) || LacksConfig(err) || IsWrongPassword(err) || damagedKey.MatchString(causeOf(err))
 }
+
+// IsArchived says whether the store has moved a file to an archive. The file is not damaged, and must stay.
+func IsArchived(err error) bool { return archived.MatchString(causeOf(err)) }
 
 // IsRefusedDeletion says whether the store refuses to delete files, and accepts other requests.
 func IsRefusedDeletion(err error) bool {

@@ -16,8 +16,11 @@ const mostRefusals = 3
 var refusal = regexp.MustCompile(`(?i)` + strings.Join([]string{
 	`access ?key`, `signature we calculated`, `SignatureDoesNotMatch`, `access ?denied`, `forbidden`, `unauthorized`,
 	`bucket does not exist`, `bucket is not valid`, `NoSuchBucket`, `x509: `, `HTTP response to HTTPS client`,
-	`ContainerNotFound`,
+	`ContainerNotFound`, archived.String(),
 }, "|"))
+
+// archived matches the answers of S3 and of Azure to a read of a file that a lifecycle rule has moved to an archive.
+var archived = regexp.MustCompile(`not valid for the object's (storage class|access tier)|InvalidObjectState|BlobArchived`)
 
 // unreachable matches the causes of a wrong address, and of a store that is down.
 var unreachable = regexp.MustCompile(

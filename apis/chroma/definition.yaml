@@ -7525,6 +7525,10 @@ spec:
                     description: 'SuspectVectors: the agent took vectors from a damaged
                       index, so some of them can be old or torn.'
                     type: boolean
+                  unwritable:
+                    description: 'Unwritable says why the agent cannot write to the
+                      volume: ReadOnly or OtherUser. Not set: it can.'
+                    type: string
                   versions:
                     additionalProperties:
                       type: string

@@ -28,9 +28,11 @@ const (
 	MissingPVC     Case = "missing-pvc"
 	OwnedPVC       Case = "owned-pvc" // The PVC that has taken the name has an owner.
 	FreePVC        Case = "free-pvc"
-	UnboundPVC     Case = "unbound-pvc"     // It has never had a volume.
-	ReplacingPVC   Case = "replacing-pvc"   // It is the new one of restore --replace.
-	FixedPVC       Case = "fixed-pvc"       // Its StorageClass cannot expand it.
+	UnboundPVC     Case = "unbound-pvc"   // It has never had a volume.
+	ReplacingPVC   Case = "replacing-pvc" // It is the new one of restore --replace.
+	FixedPVC       Case = "fixed-pvc"     // Its StorageClass cannot expand it.
+	ReadOnlyVolume Case = "read-only-volume"
+	ForeignFolder  Case = "foreign-folder"  // It belongs to another user.
 	ReplaceablePVC Case = "replaceable-pvc" // Its disk may be lost, and a backup could replace it.
 )
 

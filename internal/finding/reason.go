@@ -40,6 +40,7 @@ const (
 	Completed             Reason = "Completed"
 	Unschedulable         Reason = "Unschedulable"
 	VolumeNotMounted      Reason = "VolumeNotMounted"
+	VolumeNotWritable     Reason = "VolumeNotWritable"
 	Evicted               Reason = "Evicted"
 	NodeLost              Reason = "NodeLost"
 	InvalidSpec           Reason = "InvalidSpec"

@@ -21,9 +21,11 @@ func SingleNode() []Entry {
 	sizeBack := patch("To keep the size", `{"storage":{"size":"<size>"}}`)
 	events := do("To see why", "kubectl events -n <events> --for=<xr>")
 	retry := advise("Correct the cause. The function retries automatically.")
-	replaceDisk := do(
-		"Only if the disk of PVC <pvc> is gone permanently, restore the latest backup on a new one",
-		"kubectl chroma restore latest --into <name> -n <namespace> --replace").when(ReplaceablePVC)
+	const (
+		restart       = "kubectl chroma restart <name> -n <namespace>"
+		restoreLatest = "kubectl chroma restore latest --into <name> -n <namespace> --replace"
+	)
+	replaceDisk := do("Only if the disk of PVC <pvc> is gone permanently, restore the latest backup on a new one", restoreLatest).when(ReplaceablePVC)
 	return []Entry{
 		good(PodReady, on(ServerReady), "Pod <pod> is ready."),
 		waiting(PodStarting, on(ServerReady), "Pod <pod> is starting.", follow,
@@ -129,6 +131,18 @@ func SingleNode() []Entry {
 			advise("Kubernetes keeps trying.").then(do("To see the cause", "kubectl events -n <namespace> --for=pod/<pod>"))).
 			because("The function reports this after 90 seconds. Only the events of the Pod tell a lost disk from other " +
 				"causes, and kubectl chroma status reads them."),
+		problem(VolumeNotWritable, on(ServerReady), "The server cannot write to its volume.",
+			do("The volume has no data. To restore the latest backup on a new one", restoreLatest).when(AwaitsRestore),
+			advise("On Node <node>, give the folder of the PersistentVolume to <owner>, with chown -R.").
+				then(do("Then start the server again", restart)).when(ForeignFolder).
+				inGeneral("On its Node, give the folder of the PersistentVolume to the user of the Pod, with chown -R."),
+			advise("Look for errors of the disk in the kernel log of Node <node>, and repair the file system.").
+				then(do("Then mount the volume again, with a new Pod", restart)).when(ReadOnlyVolume).
+				inGeneral("Look for errors of the disk in the kernel log of its Node, and repair the file system."),
+			do("To restore the latest backup on a new volume instead, and give up later writes", restoreLatest).
+				when(ReplaceablePVC).unless(AwaitsRestore)).
+			because("A file system becomes read-only after an error. A folder belongs to root if the kubelet has created it " +
+				"again, because Kubernetes does not apply fsGroup to a hostPath volume."),
 		waiting(Evicted, on(ServerReady), "Pod <pod> was evicted from its node and will be replaced."),
 		problem(NodeLost, on(ServerReady, UpgradeBlocked, GatewayReady, BackupReady),
 			"Node <node> is not ready, and Pod <pod> may still run there.",

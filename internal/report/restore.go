@@ -16,6 +16,8 @@ type Restore struct {
 	Message string `json:"message"`
 	// Needs has the size for the volume with FoundSmallVolume.
 	Needs *chroma.Needs `json:"needs,omitempty"`
+	// Unwritable is the cause of a failure, if it lies in the volume.
+	Unwritable chroma.Unwritable `json:"unwritable,omitempty"`
 	// Agents of Vald with the numbers of their vectors. A restore into a Vald ends with them.
 	Agents map[string]int64 `json:"agents,omitempty"`
 }

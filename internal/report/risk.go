@@ -66,3 +66,11 @@ func Emptied() chroma.VolumeStatus {
 
 // CodeDamaged is the exit code of a backup whose copy fails SQLite's check. Its termination message is text for users.
 const CodeDamaged = exit.Unhealthy
+
+// TextOf the cause for which no server can write to a volume.
+func TextOf(cause chroma.Unwritable) string {
+	if cause == chroma.VolumeReadOnly {
+		return "The volume is mounted read-only."
+	}
+	return "The folder of the volume, or its database, belongs to another user."
+}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -13,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/function-chroma/function-chroma/internal/cluster"
+	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/plugin/change"
@@ -141,18 +143,31 @@ func (f *follower) copyLog(ctx context.Context, of attempt) error {
 	}
 }
 
+// Limits of the wait for a Job: until a Pod has started, and until its end. Zero: none.
+type Limits struct{ Start, End time.Duration }
+
 // Await the end of a Job, without its log. What it does is a part of messages.
-func Await(ctx context.Context, o *change.Options, object *unstructured.Unstructured, container string, timeout time.Duration, what string) (end End, err error) {
-	err = o.Watch(ctx, timeout, what, func(ctx context.Context) (state string, done bool, err error) {
+func Await(
+	ctx context.Context, o *change.Options, object *unstructured.Unstructured, container string, limits Limits, what string,
+) (end End, err error) {
+	began, isLate := time.Now(), false
+	err = o.Watch(ctx, limits.End, what, func(ctx context.Context) (state string, done bool, err error) {
 		now, err := read(ctx, o.Cluster, object, container)
 		if err != nil {
 			return "", false, err
 		}
 		end, done = now.end()
+		if !done && limits.Start > 0 && !slices.ContainsFunc(now.attempts, attempt.started) {
+			isLate = time.Since(began) > limits.Start
+			done = isLate
+		}
 		if last := len(now.attempts) - 1; last >= 0 && now.attempts[last].isLost() {
 			return now.attempts[last].lostState(), done, nil
 		}
 		return "waiting for " + what + now.startNote(ctx, o.Cluster) + now.retryNote(), done, nil
 	})
+	if isLate {
+		return End{}, exit.Errorf(exit.TimedOut, "timed out waiting for %s, whose Pod has not started", what)
+	}
 	return end, err
 }

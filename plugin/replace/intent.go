@@ -107,7 +107,7 @@ func (i Intent) stageOfAnswered(v *live.View, last *chroma.RestoreStatus) Stage 
 // isStuckOnVolume says whether status advises a replacement, because the Pod does not get its volume.
 func isStuckOnVolume(v *live.View) bool {
 	reason := finding.Reason(live.ConditionOf(v.Reported(), string(finding.ServerReady)).Reason)
-	return reason == finding.VolumeNotMounted ||
+	return reason == finding.VolumeNotMounted || reason == finding.VolumeNotWritable ||
 		reason == finding.Unschedulable && live.Text(v.PVC, "spec", "volumeName") != ""
 }
 

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -15,6 +16,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/live"
+	"github.com/function-chroma/function-chroma/plugin/terminal"
 )
 
 // A Volume is what a single node gives up.
@@ -169,5 +171,25 @@ func (v Volume) DeletionAdvice(inUse Volume) string {
 // storage names the disk or the folder of a volume. Empty: it is unknown.
 func (v Volume) storage() string {
 	field := func(path ...string) string { return live.Text(v.PV, append([]string{"spec"}, path...)...) }
-	return cmp.Or(field("csi", "volumeHandle"), field("local", "path"), field("hostPath", "path"), field("nfs", "path"))
+	// The handles of the CSI drivers for NFS and SMB differ even for the same folder.
+	folder := cmp.Or(field("csi", "volumeAttributes", "subdir"), field("csi", "volumeAttributes", "subDir"))
+	return cmp.Or(folder, field("csi", "volumeHandle"), field("local", "path"), field("hostPath", "path"), field("nfs", "path"))
+}
+
+// CheckNextDiffers returns an error if the provisioner would give the next PVC the folder of this one, because both
+// have the same name. The restore would then find the old data. The command restores the backup as a new Chroma.
+func (v Volume) CheckNextDiffers(command string) error {
+	if v.PV == nil || v.PVC == nil || v.IsStatic() {
+		return nil
+	}
+	folder := v.storage()
+	isUnique := strings.Contains(folder, v.PV.GetName()) || strings.Contains(folder, string(v.PVC.GetUID()))
+	if isUnique || !strings.Contains(folder, v.PVC.GetName()) {
+		return nil
+	}
+	return exit.Errorf(exit.Refused, "the volume was not replaced: its provisioner names the folder after the PVC (%s), "+
+		"so the new volume would have the old data.\n"+
+		"To restore the backup as a new Chroma instead:\n  %s\n"+
+		"Or hibernate the Chroma, move the contents of that folder elsewhere, wake it, and run this command again.",
+		terminal.Escape(folder), command)
 }

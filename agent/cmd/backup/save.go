@@ -141,6 +141,10 @@ func (s saver) upload(ctx context.Context, draft *catalog.Draft) (id string, sav
 	if readErr == nil {
 		return id, false, nil
 	}
+	if restic.IsArchived(readErr) {
+		_ = s.repo.Discard(ctx, id) // If it stays, a restore fails with the same cause.
+		return "", false, readErr
+	}
 	fmt.Fprintf(s.log, "Saving the data anew, because it cannot be read back: %v\n", readErr)
 	id, err = s.repo.SaveAnew(ctx, id, s.folder, draft)
 	if err != nil {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/node"
 	"github.com/function-chroma/function-chroma/agent/termination"
+	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/erase"
 	"github.com/function-chroma/function-chroma/agent/volume/keeper"
@@ -51,6 +52,7 @@ func (p Prepare) Run(ctx context.Context, out io.Writer) error {
 	if status.Needs == nil && status.State == v1alpha1.VolumeNotChecked {
 		status.Needs = prepare.NeedsWithoutCheck(p.Folder)
 	}
+	status.Unwritable = volume.WhyUnwritable(p.Folder)
 	if status.State != v1alpha1.VolumeRefused {
 		status.Receipt = p.beginReceipt(ctx, status, out)
 	}

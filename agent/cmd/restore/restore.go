@@ -15,6 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/node"
 	"github.com/function-chroma/function-chroma/agent/repository"
 	"github.com/function-chroma/function-chroma/agent/termination"
+	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/loss"
 	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
@@ -53,6 +54,9 @@ func (r Restore) Run(ctx context.Context, out io.Writer) error {
 		}
 		if small, isSmall := errors.AsType[smallVolumeError](err); isSmall {
 			return errors.Join(err, r.ReportJSON(out, small.result(), nil))
+		}
+		if cause := volume.WhyUnwritable(r.Folder); err != nil && cause != "" {
+			return errors.Join(err, r.ReportJSON(out, report.Restore{Unwritable: cause, Message: report.TextOf(cause)}, nil))
 		}
 		if result.Found == "" {
 			return r.Report(out, result.Message, forStatus(err))

@@ -39,6 +39,9 @@ type VolumeStatus struct {
 	// Emptied: the volume has lost its database, although a server had data on it.
 	// +optional
 	Emptied bool `json:"emptied,omitempty"`
+	// Unwritable says why the agent cannot write to the volume: ReadOnly or OtherUser. Not set: it can.
+	// +optional
+	Unwritable Unwritable `json:"unwritable,omitempty"`
 	// SparseReady: the agent has prepared a new volume for a server with sparse vectors, like VecturaDB. An older agent does not protect
 	// such a volume, and does not set this field.
 	// +optional
@@ -82,6 +85,16 @@ type VolumeStatus struct {
 	// +optional
 	Compact *CompactResult `json:"compact,omitempty"`
 }
+
+// Unwritable is why no server can write to a volume.
+type Unwritable string
+
+const (
+	// VolumeReadOnly is mounted read-only, for example after an error of its file system.
+	VolumeReadOnly Unwritable = "ReadOnly"
+	// VolumeOfOtherUser has a folder or a database that the user of the Pod may not change.
+	VolumeOfOtherUser Unwritable = "OtherUser"
+)
 
 // HadNoData says whether no server had opened the volume when the agent prepared it.
 func (s *VolumeStatus) HadNoData() bool { return s.State == VolumeEmpty || s.WasEmpty }

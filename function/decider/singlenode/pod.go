@@ -92,10 +92,14 @@ func (a assessment) waitForDeletion() podPlan {
 
 // deletedBefore says whether Crossplane was told to delete the Pod. An answer that shows it alive can be out of date:
 // keeping the Pod would then create it again. A Pod that still exists after a minute was never deleted, and is adopted
-// if its image is allowed.
+// if its image is allowed. So is a Pod that Crossplane has forgotten with all other resources, as after kubectl replace.
 func (a assessment) deletedBefore() bool {
-	return a.Observed[chroma.RolePod] == nil && metav1.GetControllerOf(a.pod) != nil &&
-		(!a.hasLasted(finding.PodTerminating) || !a.versions.Judge(a.pod.serverImage(), a.versions.Record.Record).Allowed())
+	if a.Observed[chroma.RolePod] != nil || metav1.GetControllerOf(a.pod) == nil {
+		return false
+	}
+	isForgotten := len(a.Observed) == 0 && a.memory.server().Reason != finding.PodTerminating
+	wasNotDeleted := isForgotten || a.hasLasted(finding.PodTerminating)
+	return !wasNotDeleted || !a.versions.Judge(a.pod.serverImage(), a.versions.Record.Record).Allowed()
 }
 
 // outdated says whether the user wants another Pod, or a manual edit changed the image. A new version of the function
@@ -109,7 +113,8 @@ func (a assessment) outdated() bool {
 // keep the Pod.
 func (a assessment) keep() podPlan {
 	plan := podPlan{ttl: ttlWaiting, server: finding.First(
-		a.pod.mountState(a.answers, a.Now), a.filling.progress, a.accessState(), a.pod.serverState(a.Now),
+		a.pod.mountState(a.answers, a.Now), a.filling.progress, a.accessState(),
+		a.pod.unlessUnwritable(a.pod.serverState(a.Now)),
 	)}
 	if plan.server.Reason == finding.PodReady && a.awaitsGrowth() {
 		plan.server = finding.New(finding.PodStarting, nil).

@@ -8,6 +8,7 @@ import (
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/factory"
+	"github.com/function-chroma/function-chroma/plugin/job"
 	"github.com/function-chroma/function-chroma/plugin/job/backups"
 	"github.com/function-chroma/function-chroma/plugin/live"
 	"github.com/function-chroma/function-chroma/plugin/terminal"
@@ -19,7 +20,7 @@ func printSnapshots(ctx context.Context, f factory.Factory, argument, output str
 	if err != nil {
 		return err
 	}
-	found, err := backups.List(ctx, &change.Options{Factory: f, Cluster: client}, v, 0, backups.ListingJob)
+	found, err := backups.List(ctx, &change.Options{Factory: f, Cluster: client}, v, job.Limits{}, backups.ListingJob)
 	if err != nil {
 		return err
 	}

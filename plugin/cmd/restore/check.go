@@ -23,8 +23,8 @@ import (
 )
 
 const (
-	// listTimeout ends the wait for a Job that gets no Node.
-	listTimeout = 2 * time.Minute
+	// listStart ends the wait for a Job that gets no Node.
+	listStart = 2 * time.Minute
 	// A Job that reads a backup has readTimeout, and a second for each slowestRead bytes.
 	readTimeout = 15 * time.Minute
 	slowestRead = 1 << 20
@@ -85,9 +85,8 @@ func (o *options) list(
 	if err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, listTimeout)
-	defer cancel()
-	return backups.RunListing(ctx, &o.Options, t.Object(&arguments.Snapshots{Of: request.Of}, o.Now()), o.Timeout, what)
+	object := t.Object(&arguments.Snapshots{Of: request.Of}, o.Now())
+	return backups.RunListing(ctx, &o.Options, object, job.Limits{Start: listStart, End: o.Timeout}, what)
 }
 
 // listing is no copy of the object's CronJob, which may be missing, or have another repository.
@@ -125,7 +124,7 @@ func (o *options) readChosen(ctx context.Context, v *live.View, request chroma.R
 		return err
 	}
 	what := fmt.Sprintf("the Job that reads the backup %.8s", request.Snapshot)
-	all, err := backups.AwaitListing(ctx, &o.Options, object, o.Timeout, what)
+	all, err := backups.AwaitListing(ctx, &o.Options, object, job.Limits{End: o.Timeout}, what)
 	if err != nil {
 		return fmt.Errorf("the volume was not replaced: %w", err)
 	}

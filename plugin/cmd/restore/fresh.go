@@ -120,7 +120,7 @@ func (o *options) fillingFailure(v *live.View) error {
 			onlyFiles, upgradeFunction, deleteCommand(v))
 	case o.rewind != nil && ended.Message != "", container.RestartCount >= toleratedFailures:
 		return exit.Errorf(exit.Unhealthy, "the restore failed, and Kubernetes repeats it: %s. To give it up: %s",
-			strings.TrimSuffix(cmp.Or(ended.Message, ended.Reason), "."), deleteCommand(v))
+			strings.TrimSuffix(cmp.Or(report.ReadRestore(ended.Message).Message, ended.Reason), "."), deleteCommand(v))
 	}
 	return nil
 }

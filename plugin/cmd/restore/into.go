@@ -103,7 +103,12 @@ const runsAlready = "this restore runs already"
 
 // intoCommand restores the backup of this command into a Chroma.
 func (o *options) intoCommand(object *unstructured.Unstructured, snapshot string) string {
-	words := []string{"kubectl chroma restore", snapshot, "--into", object.GetName(), "-n", object.GetNamespace()}
+	return o.commandWith(snapshot, "--into", object.GetName(), object.GetNamespace())
+}
+
+// commandWith has a flag that names the target, and the flags of this command that choose the backup.
+func (o *options) commandWith(snapshot, flag, name, namespace string) string {
+	words := []string{"kubectl chroma restore", snapshot, flag, name, "-n", namespace}
 	flags := [][2]string{{"--at", o.at}, {"--of", o.of}, {"--secret", o.secret}, {"--service-account", o.account}}
 	for _, flag := range flags {
 		if flag[1] != "" {

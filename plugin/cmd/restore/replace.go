@@ -1,6 +1,7 @@
 package restore
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -101,7 +102,7 @@ func (r *replacement) decide(ctx context.Context) (change.Action, error) {
 			action.Notes = []string{"this continues the same command of " + live.Timestamp(intent.Time.Time)}
 		case replace.NotBegun:
 		}
-		if err := r.old.CheckPermissions(ctx, &r.Options); err != nil {
+		if err := cmp.Or(r.checkNewFolder(), r.old.CheckPermissions(ctx, &r.Options)); err != nil {
 			return action, err
 		}
 	}
@@ -119,6 +120,16 @@ func (r *replacement) decide(ctx context.Context) (change.Action, error) {
 		action.Question = r.question()
 	}
 	return action, nil
+}
+
+// checkNewFolder refuses a new volume that would be the old folder, unless that folder has lost its data.
+func (r *replacement) checkNewFolder() error {
+	if last := r.view.Restore(); last != nil && last.EmptiedPVC != "" && last.EmptiedPVC == r.request.LostPVC {
+		return nil
+	}
+	asNew := *r.options
+	asNew.of = cmp.Or(r.of, r.view.Name())
+	return r.old.CheckNextDiffers(asNew.commandWith(r.request.Snapshot, "--name", r.view.Name()+"-restored", r.view.Namespace()))
 }
 
 // check the backup, and put its ID into the request. A volume that is provably lost has nothing to lose by a try.

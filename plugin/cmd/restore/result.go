@@ -11,6 +11,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/change"
+	"github.com/function-chroma/function-chroma/plugin/job"
 	"github.com/function-chroma/function-chroma/plugin/job/backups"
 	"github.com/function-chroma/function-chroma/plugin/live"
 	"github.com/function-chroma/function-chroma/plugin/replace"
@@ -100,9 +101,7 @@ func (r *replacement) printAbandoned(ctx context.Context) {
 	if v.Chroma.Spec.Backup == nil || v.PVC == nil {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, listTimeout)
-	defer cancel()
-	all, err := backups.List(ctx, &r.Options, v, r.Timeout, jobFindsAbandoned)
+	all, err := backups.List(ctx, &r.Options, v, job.Limits{Start: listStart, End: r.Timeout}, jobFindsAbandoned)
 	switch last := replace.Abandoned(all, ownerUID(v), v.PVC.GetCreationTimestamp().Time); {
 	case err != nil:
 		fmt.Fprintf(r.Streams.ErrOut, "note: cannot name the backup with the abandoned writes: %v\n"+

@@ -18,6 +18,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/coverage"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/plugin/change"
+	"github.com/function-chroma/function-chroma/plugin/job"
 	"github.com/function-chroma/function-chroma/plugin/job/backups"
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
@@ -99,7 +100,7 @@ func (r *rewind) cover(ctx context.Context) error {
 	if r.Dry() || !near || r.snapshot == latest && covers(last, r.at) {
 		return nil
 	}
-	all, err := backups.List(ctx, r.Options, v, r.Timeout, jobFindsTime)
+	all, err := backups.List(ctx, r.Options, v, job.Limits{End: r.Timeout}, jobFindsTime)
 	if err != nil {
 		r.notef("only the agent can check the time, because the backups cannot be listed: %v", err)
 		return ctx.Err()
@@ -119,7 +120,7 @@ func (r *rewind) stepsCover(ctx context.Context, v *live.View) bool {
 		r.notef("a dry run does not look for steps. If they cover the time, no new backup is needed")
 		return false
 	}
-	all, err := backups.List(ctx, r.Options, v, r.Timeout, backups.ListingJob)
+	all, err := backups.List(ctx, r.Options, v, job.Limits{End: r.Timeout}, backups.ListingJob)
 	if err != nil {
 		r.notef("the steps of the continuous backup cannot be listed: %v", err)
 	}

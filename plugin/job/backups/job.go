@@ -137,13 +137,13 @@ func warn(o *change.Options, backup *chroma.BackupStatus) {
 }
 
 func run(
-	ctx context.Context, o *change.Options, of *live.View, job *unstructured.Unstructured, timeout time.Duration,
+	ctx context.Context, o *change.Options, of *live.View, object *unstructured.Unstructured, timeout time.Duration,
 	printWarnings func(*chroma.BackupStatus),
 ) (*chroma.BackupStatus, error) {
-	if err := o.Create(ctx, job); err != nil || o.Dry() {
+	if err := o.Create(ctx, object); err != nil || o.Dry() {
 		return nil, err
 	}
-	_, result, failure := Await(ctx, o, job, timeout, "the backup")
+	_, result, failure := Await(ctx, o, object, job.Limits{End: timeout}, "the backup")
 	backup := chroma.BackupStatus{}
 	err := json.Unmarshal([]byte(result), &backup)
 	if failure != nil && len(backup.IncompleteCollections()) == 0 {
@@ -169,9 +169,9 @@ func run(
 
 // Await the end of a Job, and return its last Pod with what the Pod reported.
 func Await(
-	ctx context.Context, o *change.Options, object *unstructured.Unstructured, timeout time.Duration, what string,
+	ctx context.Context, o *change.Options, object *unstructured.Unstructured, limits job.Limits, what string,
 ) (pod *unstructured.Unstructured, result string, err error) {
-	end, err := job.Await(ctx, o, object, chroma.ComponentBackup, timeout, what)
+	end, err := job.Await(ctx, o, object, chroma.ComponentBackup, limits, what)
 	if err != nil {
 		return nil, "", err
 	}

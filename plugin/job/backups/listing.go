@@ -1,6 +1,7 @@
 package backups
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -28,7 +29,7 @@ const ListingJob = "the Job that lists the backups"
 
 // List the backups of an object, the oldest first. A Job reads them from the repository.
 func List(
-	ctx context.Context, o *change.Options, v *live.View, timeout time.Duration, what string,
+	ctx context.Context, o *change.Options, v *live.View, limits job.Limits, what string,
 ) ([]chroma.BackupStatus, error) {
 	from, err := CronJobOf(ctx, o, v)
 	if err != nil {
@@ -44,7 +45,7 @@ func List(
 		})
 		job.Spec.Template.Spec.Containers[0].Args = arguments.Write(&arguments.Snapshots{Of: OwnerOf(v.Object).Host()})
 	})
-	found, err := RunListing(ctx, o, object, timeout, what)
+	found, err := RunListing(ctx, o, object, limits, what)
 	restored := backup.LastRestored(v.Restore(), from) // The repository learns of a restore with the next backup.
 	for i := range found {
 		found[i] = *restored.EndLoss(&found[i])
@@ -52,21 +53,26 @@ func List(
 	return found, err
 }
 
+// The agent limits a listing itself, and gives it more time for many snapshots. So the deadline of its Job is only a
+// last resort. Unless the caller has another limit, its Pod must start within listingStart.
+const listingDeadline, listingStart = 24 * time.Hour, 10 * time.Minute
+
 // RunListing runs a Job that prints the backups.
 func RunListing(
-	ctx context.Context, o *change.Options, object *unstructured.Unstructured, timeout time.Duration, what string,
+	ctx context.Context, o *change.Options, object *unstructured.Unstructured, limits job.Limits, what string,
 ) ([]chroma.BackupStatus, error) {
-	if err := job.CreateBrief(ctx, o.Cluster, object); err != nil {
+	if err := job.CreateWithin(ctx, o.Cluster, object, listingDeadline); err != nil {
 		return nil, err
 	}
-	return AwaitListing(ctx, o, object, timeout, what)
+	limits.Start = cmp.Or(limits.Start, listingStart)
+	return AwaitListing(ctx, o, object, limits, what)
 }
 
 // AwaitListing returns the backups that a running Job prints.
 func AwaitListing(
-	ctx context.Context, o *change.Options, object *unstructured.Unstructured, timeout time.Duration, what string,
+	ctx context.Context, o *change.Options, object *unstructured.Unstructured, limits job.Limits, what string,
 ) ([]chroma.BackupStatus, error) {
-	pod, _, err := Await(ctx, o, object, timeout, what)
+	pod, _, err := Await(ctx, o, object, limits, what)
 	if err != nil {
 		return nil, err
 	}
