@@ -47,7 +47,7 @@ func capitals(of string) string {
 		"NAME": "target", "NAMESPACE": "events", "KIND": "type vald-kind", "KIND/NAME": "type/name xr paused rule", "POD": "restore-pod",
 		"CONTAINER": "crashed-container working-agent", "SECRET": "repository-secret", "USER_KEY": "user", "PASSWORD_KEY": "password",
 		"ACCOUNT": "backup-account service-account", "IMAGE": "running", "VERSION": "current release", "LABELS": "backup-pods",
-		"ID": "larger", "NEW_NAME": "restored", "STATEFULSET": "agents", "VALDRELEASE": "vald-release other-release running-release",
+		"ID": "larger newer", "NEW_NAME": "restored", "STATEFULSET": "agents", "VALDRELEASE": "vald-release other-release running-release",
 		"OLD": "from", "NEW": "to", "DURATION": "gap", "LIMIT": "more-memory", "SIZE": "more-space", "ANNOTATION": "unneeded", "TIME": "lost-at before-loss",
 	} {
 		if slices.Contains(strings.Fields(names), name) {

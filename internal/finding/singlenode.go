@@ -134,11 +134,10 @@ func SingleNode() []Entry {
 		problem(VolumeNotWritable, on(ServerReady), "The server cannot write to its volume.",
 			do("The volume has no data. To restore the latest backup on a new one", restoreLatest).when(AwaitsRestore),
 			advise("On Node <node>, give the folder of the PersistentVolume to <owner>, with chown -R.").
-				then(do("Then start the server again", restart)).when(ForeignFolder).
-				inGeneral("On its Node, give the folder of the PersistentVolume to the user of the Pod, with chown -R."),
+				then(do("Then start the server again", restart)).when(ForeignFolder),
 			advise("Look for errors of the disk in the kernel log of Node <node>, and repair the file system.").
 				then(do("Then mount the volume again, with a new Pod", restart)).when(ReadOnlyVolume).
-				inGeneral("Look for errors of the disk in the kernel log of its Node, and repair the file system."),
+				inGeneral("On its Node, repair the file system, or give the folder to the user of the Pod. Then start the server again"),
 			do("To restore the latest backup on a new volume instead, and give up later writes", restoreLatest).
 				when(ReplaceablePVC).unless(AwaitsRestore)).
 			because("A file system becomes read-only after an error. A folder belongs to root if the kubelet has created it " +

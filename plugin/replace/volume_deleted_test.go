@@ -43,3 +43,35 @@ func TestDeletionIsAdvisedOnlyForOtherStorage(t *testing.T) {
 		}
 	}
 }
+
+func TestFolderNamedAfterPVCIsRefused(t *testing.T) {
+	pvc := &unstructured.Unstructured{}
+	pvc.SetName("demo-1")
+	pvc.SetUID("1a2b")
+	folder := func(path string) map[string]any { return map[string]any{"hostPath": map[string]any{"path": path}} }
+	share := func(subdir string) map[string]any {
+		return map[string]any{"csi": map[string]any{
+			"volumeHandle": "server#share#" + subdir + "#pvc-1a2b#", "volumeAttributes": map[string]any{"subdir": subdir},
+		}}
+	}
+	for name, tc := range map[string]struct {
+		spec            map[string]any
+		static, refused bool
+	}{
+		"Minikube":         {spec: folder("/tmp/hostpath-provisioner/apps/demo-1"), refused: true},
+		"LocalPath":        {spec: folder("/opt/local-path-provisioner/pvc-1a2b_apps_demo-1")},
+		"CreatedByUser":    {spec: folder("/disks/demo-1"), static: true},
+		"ShareWithPattern": {spec: share("apps/demo-1"), refused: true},
+		"Share":            {spec: share("pvc-1a2b")},
+		"CloudDisk":        {spec: map[string]any{"csi": map[string]any{"volumeHandle": "vol-0c1d"}}},
+	} {
+		pv := &unstructured.Unstructured{Object: map[string]any{"spec": tc.spec}}
+		pv.SetName("pvc-1a2b")
+		if !tc.static {
+			pv.SetAnnotations(map[string]string{"pv.kubernetes.io/provisioned-by": "provisioner"})
+		}
+		if err := (Volume{PVC: pvc, PV: pv}).CheckNextDiffers("command"); (err != nil) != tc.refused {
+			t.Errorf("%s: want a refusal: %t, got %v", name, tc.refused, err)
+		}
+	}
+}

@@ -3,6 +3,7 @@ package simulator
 import (
 	"encoding/json"
 	"slices"
+	"strconv"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
@@ -43,6 +44,10 @@ func (c *kubelet) runAgent(pod *unstructured.Unstructured, pvcs, written []strin
 		status.HistoryShortened, status.Compact = volume.HistoryShortened, volume.compact(told, status.State, c.Now())
 	}
 	volume.Answers = append(volume.Answers, status.State)
+	if status.Unwritable = volume.Unwritable; !volume.Receipt.IsZero() && status.State != chroma.VolumeRefused {
+		volume.Receipt.Start, volume.Receipt.Content = strconv.Itoa(len(volume.Answers)), strconv.Itoa(volume.Writes)
+		status.Receipt = volume.Receipt.String()
+	}
 	if status.State == chroma.VolumeRefused {
 		code = 1
 	}

@@ -26,6 +26,10 @@ func (c *Cluster) restore(pvc string, written []string) (code int32, message str
 	case err != nil:
 		return int32(exit.Usage), err.Error()
 	case c.volume(pvc).Restored:
+	case c.volume(pvc).Unwritable != "":
+		cause := c.volume(pvc).Unwritable
+		text, _ := json.Marshal(report.Restore{Unwritable: cause, Message: report.TextOf(cause)}) //nolint:errchkjson // It has only texts.
+		return int32(exit.Error), string(text)
 	case !c.volume(pvc).empty():
 		return found(report.FoundData, "The volume has data, so no backup is restored.")
 	case backup != nil:

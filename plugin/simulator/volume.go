@@ -10,6 +10,7 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
+	"github.com/function-chroma/function-chroma/internal/receipt"
 	"github.com/function-chroma/function-chroma/internal/versions"
 )
 
@@ -34,6 +35,12 @@ type Volume struct {
 	Unfinished []string
 	// Unreadable by the agent.
 	Unreadable bool
+	// Unwritable says why the agent cannot write to it.
+	Unwritable chroma.Unwritable
+	// Receipt of its last backup. Zero: the simulation does not follow the backups of this volume.
+	Receipt receipt.Receipt
+	// Writes of clients that it has.
+	Writes int
 	// Stalled by an entry in the log that no server can apply.
 	Stalled bool
 	// HistoryShortened, because the volume is short of space.

@@ -4,13 +4,16 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -91,6 +94,47 @@ func (s *store) outageAtUpload() (secret []string, end func()) {
 	serve(first)
 	secret = append(s.secret("demo", password), "RESTIC_REPOSITORY=s3:http://"+address+"/backups/demo")
 	return secret, func() { serve(&http.Server{Handler: proxy}) }
+}
+
+// TestArchivedFilesAreNamed has the answer of S3 for each file that a lifecycle rule has moved to an archive.
+func TestArchivedFilesAreNamed(t *testing.T) {
+	skip.Below(t, level.All)
+	f := start(t, 500)
+	f.mustBackup(t, f.store.secret("demo", password))
+	all, err := filepath.Glob(filepath.Join(f.store.folder, "buckets/backups/demo/data/*/*"))
+	must(t, err)
+	size := func(file string) int64 {
+		info, err := os.Stat(file)
+		must(t, err)
+		return info.Size()
+	}
+	largest := slices.MaxFunc(all, func(a, b string) int { return int(size(a) - size(b)) })
+	// Some rules spare small files, like those with restic's trees.
+	for _, archived := range [][]string{{largest}, all} {
+		proxy := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: f.store.address})
+		front := httptest.NewServer(http.HandlerFunc(func(response http.ResponseWriter, request *http.Request) {
+			isFile := func(file string) bool { return filepath.Base(file) == filepath.Base(request.URL.Path) }
+			if request.Method != http.MethodGet || !slices.ContainsFunc(archived, isFile) {
+				proxy.ServeHTTP(response, request)
+				return
+			}
+			response.WriteHeader(http.StatusForbidden)
+			_, _ = io.WriteString(response, "<Error><Code>InvalidObjectState</Code>"+
+				"<Message>The operation is not valid for the object's storage class</Message></Error>")
+		}))
+		t.Cleanup(front.Close)
+		secret := append(f.store.secret("demo", password), "RESTIC_REPOSITORY=s3:"+front.URL+"/backups/demo")
+		ofBackup, _ := f.backup(t, secret)
+		ofRestore, _ := run(t, secret, "restore", "--folder="+t.TempDir(), "--of=demo")
+		for _, message := range []string{ofBackup, ofRestore} {
+			if !strings.Contains(message, "archive storage class") {
+				t.Errorf("with %d archived files, want the storage class as the cause, got %s", len(archived), message)
+			}
+		}
+	}
+	if message, succeeded := run(t, f.store.secret("demo", password), "restore", "--folder="+t.TempDir(), "--of=demo"); !succeeded {
+		t.Errorf("the files are back, but: %s", message)
+	}
 }
 
 // backUpIntoOutage returns when restic repeats an upload that the store has refused.

@@ -56,6 +56,16 @@ func singlePatient(t *testing.T, port string) *patient {
 	return admit(c.disaster)
 }
 
+func hostPathPatient(t *testing.T, port string) *patient {
+	t.Helper()
+	c := newSingleNodeVictim(t, port, 0, map[string]any{"backup": yearlyBackup()})
+	c.setInFile("spec.crossplane.compositionRef.name", compositionOfChromas)
+	for _, name := range []string{c.unique + "-a", c.unique + "-b"} {
+		c.makeHostPath(name, c.namespace, name)
+	}
+	return admit(c.disaster)
+}
+
 func valdPatient(t *testing.T, port string) *patient {
 	t.Helper()
 	return admit(newValdDisaster(t, port, 1))

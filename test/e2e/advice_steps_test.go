@@ -107,6 +107,31 @@ func (p *patient) onStoppedVolume(script string) {
 func emptyVolume(p *patient) { p.onStoppedVolume("find . -mindepth 1 -delete") }
 func removeDisk(p *patient)  { p.onStoppedVolume(`mv "$0" "$0-gone"`) }
 
+// revertVolume to a state that lacks saved records.
+func revertVolume(save step) step {
+	return func(p *patient) {
+		p.onStoppedVolume(`cp -a "$0" "$0-snapshot"`)
+		serverRuns(p)
+		p.single.addRecords()
+		save(p)
+		p.onStoppedVolume(`find . -mindepth 1 -delete; cp -a "$0-snapshot/." .; rm -r "$0-snapshot"`)
+	}
+}
+
+func mountReadOnly(p *patient) {
+	p.onStoppedVolume(`mount --bind "$0" "$0"; mount -o remount,bind,ro "$0"`)
+}
+func mountWritable(p *patient) { p.inside("", "mount", "-o", "remount,bind,rw", p.folderOf("demo")) }
+
+// removeFolder of a hostPath volume. The kubelet creates it again as root.
+func removeFolder(p *patient) { p.onStoppedVolume(`cd /; rm -r "$0"`) }
+
+func chownFolder(user string) step {
+	return func(p *patient) {
+		p.inside("", "sh", "-ec", `chown -R `+user+` "$0"; chmod 755 "$0"`, p.folderOf("demo"))
+	}
+}
+
 // loseLogAndIndexes deletes the entries that an index has, as Chroma does without the agent.
 func loseLogAndIndexes(p *patient) {
 	p.onStoppedVolume(`sqlite3 chroma.sqlite3 "DELETE FROM embeddings_queue WHERE seq_id < (SELECT m.seq_id FROM max_seq_id m

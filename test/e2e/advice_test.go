@@ -87,6 +87,15 @@ var adviceTable = []struct {
 		{reasons: reasons{finding.Unschedulable}, outside: "The zone of the disk needs a Node. For a disk that is gone, TestDisasterOfNode runs the later command."},
 		{reasons: reasons{finding.NodeLost}, outside: "The machine must be started or shut down. TestDrainAndLostNode then sets the taint."},
 	}},
+	{"OldVolume", singlePatient, []advice{
+		{reasons: reasons{finding.VolumeOutdated}, provoke: revertVolume(saveAll)},
+		{reasons: reasons{finding.VolumeNotWritable}, provoke: mountReadOnly, correct: mountWritable},
+		{reasons: reasons{finding.VolumeOutdated}, variant: "BehindSteps", provoke: inTurn(saveSteps, revertVolume(saveSteps))},
+	}},
+	{"HostPath", hostPathPatient, []advice{
+		{reasons: reasons{finding.VolumeNotWritable}, provoke: inTurn(chownFolder("0"), deletePod), correct: chownFolder("1000")},
+		{reasons: reasons{finding.VolumeNotWritable}, variant: "Emptied", provoke: inTurn(setSpec(`backup: {restoreOnCreate: true}`), saveAll, removeFolder)},
+	}},
 	{"Data", singlePatient, []advice{
 		{reasons: reasons{finding.HistoryTooShort}, provoke: inTurn(setSpec(`storage: {history: 1h}`), serverRuns)},
 		{reasons: reasons{finding.CompactInvalid}, provoke: runKubectl("annotate --overwrite chroma demo " + chroma.AnnotationCompact + "=now!")},

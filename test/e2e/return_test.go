@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"maps"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -64,4 +65,30 @@ func TestGoBackAndReturn(t *testing.T) {
 	}
 	c.shown(fine, "wake", "demo", "--wait")
 	hasRecords(after)
+}
+
+// TestFolderNamedAfterPVC has two volumes with one folder, as minikube gives them to two PVCs with one name.
+func TestFolderNamedAfterPVC(t *testing.T) {
+	overlap(t)
+	c := newSingleNodeVictim(t, "7069", 0, map[string]any{"backup": yearlyBackup()})
+	folder := filepath.Join(c.namespace, "demo-1")
+	c.makeHostPath(c.unique+"-a", c.namespace, folder)
+	c.firstDay()
+	c.makeHostPath(c.unique+"-b", c.namespace, folder)
+	server, replace := c.pod("demo").UID, []string{"restore", "latest", "--into=demo", "--replace", "--yes"}
+	c.says(c.shown(refused, replace...), "names the folder after the PVC", "--name demo-restored")
+	if c.pod("demo").UID != server {
+		t.Error("the refusal has stopped the server")
+	}
+
+	t.Log("With an empty folder, the restore works, and advises no deletion.")
+	c.whileStopped("demo", func() {
+		c.inside("", "find", filepath.Join(c.node.Folder(), "volumes", folder), "-mindepth", "1", "-delete")
+	})
+	c.waitReason("ServerReady", "DataMissing")
+	output := c.shown(fine, replace...)
+	if c.says(output, "do not delete PersistentVolume", "it is now latest"); strings.Contains(output, "kubectl patch pv") {
+		t.Errorf("the output advises a deletion:\n%s", output)
+	}
+	c.hasData()
 }

@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -64,18 +65,39 @@ func (s *scene) makeVolumesOf(class, size string, count int, nodes ...any) {
 				}}}},
 			},
 		}}
-		if _, err := s.client.Resource(kindVolume.resource).Create(s.Context(), volume, metav1.CreateOptions{}); err != nil {
-			s.Fatalf("cannot create a volume: %v", err)
-		}
-		if s.sharesVolumes.Load() {
-			continue
-		}
-		s.Cleanup(func() {
-			ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
-			defer cancel()
-			if err := s.client.Resource(kindVolume.resource).Delete(ctx, name, metav1.DeleteOptions{}); err != nil && !apierrors.IsNotFound(err) {
-				s.Errorf("cannot delete a volume: %v", err)
-			}
-		})
+		s.createVolume(volume)
 	}
+}
+
+// makeHostPath creates a volume as the provisioners of minikube and local-path do.
+func (s *scene) makeHostPath(name, class, folder string) {
+	s.Helper()
+	folder = filepath.Join(s.node.Folder(), "volumes", folder)
+	s.must(errors.Join(os.MkdirAll(folder, 0o777), os.Chmod(folder, 0o777)))
+	s.createVolume(&unstructured.Unstructured{Object: map[string]any{
+		"apiVersion": "v1", "kind": "PersistentVolume",
+		"metadata": map[string]any{"name": name, "annotations": map[string]any{"pv.kubernetes.io/provisioned-by": "example.org/hostpath"}},
+		"spec": map[string]any{
+			"capacity": map[string]any{"storage": "10Gi"}, "accessModes": []any{"ReadWriteOnce"},
+			"storageClassName": class, "persistentVolumeReclaimPolicy": "Retain",
+			"hostPath": map[string]any{"path": folder, "type": "DirectoryOrCreate"},
+		},
+	}})
+}
+
+func (s *scene) createVolume(volume *unstructured.Unstructured) {
+	s.Helper()
+	if _, err := s.client.Resource(kindVolume.resource).Create(s.Context(), volume, metav1.CreateOptions{}); err != nil {
+		s.Fatalf("cannot create a volume: %v", err)
+	}
+	if s.sharesVolumes.Load() {
+		return
+	}
+	s.Cleanup(func() {
+		ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
+		defer cancel()
+		if err := s.client.Resource(kindVolume.resource).Delete(ctx, volume.GetName(), metav1.DeleteOptions{}); err != nil && !apierrors.IsNotFound(err) {
+			s.Errorf("cannot delete a volume: %v", err)
+		}
+	})
 }

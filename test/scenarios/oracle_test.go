@@ -57,6 +57,8 @@ type oracle struct {
 	stalled map[types.UID]bool
 	// mostDisk and mostMemory are the largest sizes that a spec has allowed.
 	mostDisk, mostMemory int64
+	// lostWrites says that the volume has gone back behind a backup, and that the user has not chosen yet.
+	lostWrites bool
 	// muted while the cluster is restored.
 	muted      bool
 	violations violations
@@ -257,6 +259,7 @@ func (o *oracle) changed(c store.Change) {
 		o.noteChroma(c)
 		o.statusChanged(c)
 		o.checkCeilings(c)
+		o.checkNoFalseAlarm(c)
 		o.checkRestoreHolds(c)
 	case "CronJob":
 		o.checkRestoreHolds(c)

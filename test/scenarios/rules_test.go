@@ -29,6 +29,7 @@ const (
 	ruleGatewayPolicy
 	ruleRestoreHolds
 	ruleCeilings
+	ruleLostWrites
 )
 
 // A violation of a rule.

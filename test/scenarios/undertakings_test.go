@@ -40,6 +40,7 @@ func undertakings() []action {
 		{refilledVolume, (*run).refillVolume},
 		{replacedVolume, (*run).replaceVolume},
 		{emptiedVolume, (*run).recoverEmptiedVolume},
+		{revertedVolume, (*run).revertVolume},
 		{"access control switched", (*run).controlAccess},
 		{"gateway switched", (*run).switchGateway},
 		{brokenAgent, (*run).startWithoutAgent},

@@ -41,6 +41,8 @@ func TestStatusOfEveryState(t *testing.T) {
 			case "volume-growing", "volume-at-ceiling", "volume-cannot-grow", "volume-over-quota",
 				"volume-full", "volume-full-at-max", "volume-full-fixed":
 				most++ // The StorageClass, on which the advice depends.
+			case "volume-read-only", "volume-of-root":
+				most++ // The Node of a server that is not ready, beside the objects of its backups.
 			case "memory-growing", "memory-cannot-grow":
 				most += 3 // The LimitRanges, ResourceQuotas and Nodes that must allow the larger Pod.
 			}
