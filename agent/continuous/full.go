@@ -85,6 +85,9 @@ func (f *fullBackups) end(result fullResult, pause time.Duration) {
 	} else if len(result.status.IncompleteCollections()) > 0 {
 		f.failure = errIncomplete
 	}
+	if result.err == nil && result.status.Behind != nil { // Only a user can end that.
+		pause = fullPeriod
+	}
 	if f.failure != nil {
 		f.retryAt = time.Now().Add(pause)
 	}

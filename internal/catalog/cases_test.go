@@ -149,35 +149,34 @@ func TestLossNamesNewestStateWithRecords(t *testing.T) {
 }
 
 func TestRebuildIsNoLoss(t *testing.T) {
-	// A state has the records of each collection. A full backup follows it, or with a leading zero a step.
+	const week = 0
+	// Each state gets a full backup. A negative one gets only a step, and after a week without writes comes a full backup.
 	for name, tc := range map[string]struct {
-		states [][]int
-		loss   bool
+		records []int
+		loss    bool
 	}{
-		"BetweenTwoBackups":   {[][]int{{100_000}, {0, 150_000}, {0, 199_999}, {0, 99_999}, {99_999}}, false},
-		"FewerRecords":        {[][]int{{1000}, {0, 1000, 600}, {0, 600}, {700}}, false},
-		"BackupAtPeak":        {[][]int{{1000}, {1000, 999}, {999}}, false},
-		"ForSeveralDays":      {[][]int{{1000}, {1000, 300}, {1000, 800}, {1000, 800}, {0, 800}, {800}}, false},
-		"NewIDs":              {[][]int{{1000}, {1999}, {999}}, false},
-		"TooFewRecords":       {[][]int{{1000}, {0, 1000, 400}, {0, 400}, {400}}, true},
-		"NewCollectionGone":   {[][]int{{1000}, {0, 1000, 5000}, {0, 1000}, {1000}}, true},
-		"LargeCollectionGone": {[][]int{{10}, {10, 1000}, {10, 1000}, {10}}, true},
-		"DeletionAfterGrowth": {[][]int{{600}, {1000}, {1000}, {400}}, true},
-		"DeletionAfterImport": {[][]int{{0}, {0, 1000}, {0, 400}, {400}}, true},
+		"BetweenTwoBackups":   {[]int{100_000, -150_000, -199_999, -99_999, 99_999}, false},
+		"FewerRecords":        {[]int{1000, -1600, -600, 700}, false},
+		"BackupsAtPeak":       {[]int{1, 1000, 1999, 1999, 999}, false},
+		"ManyBackups":         {[]int{1000, 1030, 1060, 1100, 1200, 1300, 1500, 1800, 1800, -800, 800}, false},
+		"TwoCollections":      {[]int{1000, 1499, 1998, 998}, false},
+		"TooFewRecords":       {[]int{1000, -1400, -400, 400}, true},
+		"NewCollectionGone":   {[]int{1000, -6000, -1000, 1000}, true},
+		"OldCollectionGone":   {[]int{1000, 1600, week, 1600, 600}, true},
+		"DeletionAfterImport": {[]int{1, -1000, -400, 400}, true},
 	} {
 		s := newWorld(t).server("a", 0)
 		var last v1alpha1.BackupStatus
-		for _, state := range tc.states {
-			isStep, records := len(state) > 1 && state[0] == 0, 0
-			s.collections = 0
-			for _, count := range state {
-				records, s.collections = records+count, s.collections+min(count, 1)
-			}
-			if isStep {
-				s.stepsTo(records)
+		for _, records := range tc.records {
+			switch {
+			case records < 0:
+				s.stepsTo(-records)
 				continue
+			case records == week:
+				s.now = s.now.Add(lossPeriod)
+			default:
+				s.write(records)
 			}
-			s.write(records)
 			last = s.backUp()
 		}
 		if got := last.Loss != nil; got != tc.loss {

@@ -71,7 +71,7 @@ func (c Catalog) Draft(request Request, has Contents, now time.Time) Draft {
 	last, found := c.Previous(of)
 	d.origin = nextOrigin(request.Origin, last.origin)
 	if found && last.UID == of.UID && !d.isDeclared {
-		d.before = c.lastFull(last).sizesBefore(has)
+		d.before = c.lastFull(last).sizesUntil()
 	}
 	if found && last.UID != of.UID && last.Records > has.Records && !d.isDeclared {
 		d.larger = &last

@@ -164,12 +164,10 @@ func (h *history) rebuild(s *server) {
 	s.write(old)
 	s.backUp()
 	known, built := h.lossesOf(s), old/2+1+h.IntN(old/2)
-	s.collections++
 	s.stepsTo(old+built/2, old+built)
 	if h.IntN(2) == 0 {
 		s.backUp()
 	}
-	s.collections--
 	s.stepsTo(built)
 	s.backUp()
 	s.follow()

@@ -142,7 +142,7 @@ func (c Catalog) lossesAfter(last, b Backup) Losses {
 		next.Left = last.recordsLeft() // The steps can have added records after the backup.
 	}
 	next.Agent, next.State = lostAgent(last, b)
-	if next.Agent == "" && last.isRebuiltTo(size{next.Left, b.Collections}) {
+	if next.Agent == "" && last.isRebuiltTo(next.Left) {
 		next.State = LossRefilled
 	}
 	if (next.Agent != "" || isLoss(last.mostRecords(), next.Left)) && !l.needs(last) && !b.abandons(&last) {

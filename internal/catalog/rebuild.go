@@ -4,49 +4,50 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
+
+	"github.com/function-chroma/function-chroma/internal/coverage"
 )
 
-// tagBefore has RECORDS/COLLECTIONS. It appears once for each of Backup.before.
+// tagBefore has RECORDS/TIME. It appears once for each of Backup.before.
 const tagBefore = "before"
 
-// A size of an earlier full backup. Later backups repeat it, because retention can delete that one.
-type size struct{ records, collections int }
+// A size that earlier full backups had until a time. Later backups repeat it, because retention can delete those.
+type size struct {
+	records int
+	until   time.Time
+}
 
-func (c Contents) size() size { return size{c.Records, c.Collections} }
+// Sizes differ by at least a twentieth, so mostSizes reach back to half of the records.
+const sizeStep, mostSizes = 20, 16
 
-func (s size) String() string { return fmt.Sprintf("%d/%d", s.records, s.collections) }
+func (s size) String() string { return fmt.Sprintf("%d/%s", s.records, coverage.Text(s.until)) }
 
 func parseSizes(values []string) (sizes []size) {
 	for _, value := range values {
-		records, collections, _ := strings.Cut(value, "/")
-		sizes = append(sizes, size{number(records), number(collections)})
+		records, until, _ := strings.Cut(value, "/")
+		sizes = append(sizes, size{number(records), moment(until)})
 	}
 	return sizes
 }
 
-// sizesBefore the next backup: that of this full backup, and that from before the last new collection. A client can
-// take several days to fill that collection.
-func (b Backup) sizesBefore(next Contents) []size {
-	sizes := []size{b.size()}
-	if i := slices.IndexFunc(b.before, func(s size) bool { return s.collections < next.Collections }); i >= 0 &&
-		b.Collections >= next.Collections {
-		sizes = append(sizes, b.before[i])
+// sizesUntil returns the sizes up to this full backup, the latest first. They reach back a week, because a client can
+// take days to build its data again.
+func (b Backup) sizesUntil() []size {
+	own, earlier := size{b.Records, b.Time}, b.before
+	if len(earlier) > 0 && sizeStep*max(own.records-earlier[0].records, earlier[0].records-own.records) <= own.records {
+		own.records, earlier = earlier[0].records, earlier[1:]
 	}
-	return sizes
+	sizes := slices.DeleteFunc(append([]size{own}, earlier...), func(s size) bool { return b.Time.Sub(s.until) > lossPeriod })
+	return sizes[:min(len(sizes), mostSizes)]
 }
 
 // isRebuiltTo says whether clients may have built new records beside the old ones, and then deleted the old ones. All
 // that they have added is then left, and is at least half of the old records.
-func (b Backup) isRebuiltTo(left size) bool {
+func (b Backup) isRebuiltTo(left int) bool {
 	full := b.Full()
-	earlier := full.before
-	if b.mostRecords() > full.Records { // The steps have added records.
-		earlier = append([]size{full.size()}, earlier...)
-	}
-	i := slices.IndexFunc(earlier, func(s size) bool { return s.collections <= left.collections })
-	if i < 0 {
-		return false
-	}
-	added := b.mostRecords() - earlier[i].records
-	return !isLoss(earlier[i].records, left.records) && left.records >= added-added/10
+	return slices.ContainsFunc(append([]size{{records: full.Records}}, full.before...), func(old size) bool {
+		added := b.mostRecords() - old.records
+		return !isLoss(old.records, left) && left >= added-added/10
+	})
 }

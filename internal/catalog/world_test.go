@@ -45,7 +45,6 @@ type server struct {
 
 	uid, lineage    string
 	writes, records int
-	collections     int
 	// volume has the last receipt.
 	volume receipt.Receipt
 	// followed is the full backup that the steps continue, and last their end.
@@ -139,8 +138,8 @@ func (s *server) beginBackup(confirm string) (read func(), upload func() v1alpha
 		newest, _ := earlier.Previous(request.Of)
 		request.Volume, s.volume = s.volume, s.volume.Next(newest.Receipt, earlier.GivenUp(request))
 		draft = earlier.Draft(request, Contents{
-			Receipt: s.volume.With(s.content()), Collections: s.collections,
-			Image: "chroma", Records: s.records, Copied: at, Lineage: s.lineage, Position: int64(s.writes - s.undone),
+			Receipt: s.volume.With(s.content()),
+			Image:   "chroma", Records: s.records, Copied: at, Lineage: s.lineage, Position: int64(s.writes - s.undone),
 			History: coverage.Span{From: at.Add(-time.Hour), To: at},
 		}, at)
 	}
@@ -185,7 +184,7 @@ func (s *server) step() {
 	s.volume = s.volume.Next(s.last.Receipt, receipt.Receipt{})
 	s.last = LastStep{
 		Number: s.last.Number + 1, Time: at, Position: int64(s.writes - s.undone), Records: s.records, Peak: peak,
-		Collections: s.collections, Receipt: s.volume.With(s.content()),
+		Receipt: s.volume.With(s.content()),
 	}
 	s.add(s.last.SnapshotAfter(*s.followed), truth{uid: s.uid, chain: s.followed.ID, writes: s.writes, records: s.records, began: s.now})
 }

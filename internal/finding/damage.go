@@ -22,6 +22,7 @@ func Damages() map[Reason]Damage {
 		VolumeOutdated: DamagedServer, PostgresOutdated: DamagedServer, BucketOutdated: DamagedServer,
 		RestoreBlocked: DamagedServer, RestoreIncomplete: DamagedServer,
 
+		VolumeNotWritable: NoDamage,
 		// These only weaken the protection.
 		LogIncomplete: NoDamage, WithoutWAL: NoDamage, NotChecked: NoDamage,
 	}

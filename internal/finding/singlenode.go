@@ -131,7 +131,7 @@ func SingleNode() []Entry {
 			advise("Kubernetes keeps trying.").then(do("To see the cause", "kubectl events -n <namespace> --for=pod/<pod>"))).
 			because("The function reports this after 90 seconds. Only the events of the Pod tell a lost disk from other " +
 				"causes, and kubectl chroma status reads them."),
-		problem(VolumeNotWritable, on(ServerReady), "The server cannot write to its volume.",
+		problem(VolumeNotWritable, on(ServerReady, DataIntact, DataRestored), "The server cannot write to its volume.",
 			do("The volume has no data. To restore the latest backup on a new one", restoreLatest).when(AwaitsRestore),
 			advise("On Node <node>, give the folder of the PersistentVolume to <owner>, with chown -R.").
 				then(do("Then start the server again", restart)).when(ForeignFolder),
@@ -139,7 +139,7 @@ func SingleNode() []Entry {
 				then(do("Then mount the volume again, with a new Pod", restart)).when(ReadOnlyVolume).
 				inGeneral("On its Node, repair the file system, or give the folder to the user of the Pod. Then start the server again"),
 			do("To restore the latest backup on a new volume instead, and give up later writes", restoreLatest).
-				when(ReplaceablePVC).unless(AwaitsRestore)).
+				when(ReplaceablePVC)).
 			because("A file system becomes read-only after an error. A folder belongs to root if the kubelet has created it " +
 				"again, because Kubernetes does not apply fsGroup to a hostPath volume."),
 		waiting(Evicted, on(ServerReady), "Pod <pod> was evicted from its node and will be replaced."),

@@ -72,5 +72,5 @@ func TextOf(cause chroma.Unwritable) string {
 	if cause == chroma.VolumeReadOnly {
 		return "The volume is mounted read-only."
 	}
-	return "The folder of the volume, or its database, belongs to another user."
+	return "The folder of the volume, or a file in it, belongs to another user."
 }

@@ -154,17 +154,17 @@ func (v Volume) DeletionAdvice(inUse Volume) string {
 	case v.PV == nil, v.isDeleted():
 		return ""
 	case v.storage() == "" || inUse.storage() == "":
-		return "Before you delete the old volume, check that the Chroma does not use the same disk or folder.\n"
+		return "Before you delete the unused volume, check that the Chroma does not use the same disk or folder.\n"
 	case v.storage() == inUse.storage():
 		return fmt.Sprintf("Warning: do not delete PersistentVolume %s. It has the same storage as "+
 			"the volume in use (%s), so it is no copy, and its deletion can delete the live data.\n",
 			v.PV.GetName(), v.storage())
 	case v.IsStatic():
-		return "To delete the old volume later, erase its disk yourself, and run:\n" +
+		return "To delete the unused volume later, erase its disk yourself, and run:\n" +
 			"  kubectl delete pv " + v.PV.GetName() + "\n"
 	}
 	// Deleting a retained PersistentVolume leaves its disk. Only a provisioner deletes both.
-	return "To delete the old volume and its disk later:\n  " +
+	return "To delete the unused volume and its disk later:\n  " +
 		v.policyCommand(corev1.PersistentVolumeReclaimDelete) + "\n"
 }
 
@@ -190,6 +190,7 @@ func (v Volume) CheckNextDiffers(command string) error {
 	return exit.Errorf(exit.Refused, "the volume was not replaced: its provisioner names the folder after the PVC (%s), "+
 		"so the new volume would have the old data.\n"+
 		"To restore the backup as a new Chroma instead:\n  %s\n"+
-		"Or hibernate the Chroma, move the contents of that folder elsewhere, wake it, and run this command again.",
+		"Or turn restoreOnCreate off, and hibernate the Chroma. "+
+		"Move the contents of that folder elsewhere, wake the Chroma, and run this command again.",
 		terminal.Escape(folder), command)
 }

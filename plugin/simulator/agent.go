@@ -45,7 +45,7 @@ func (c *kubelet) runAgent(pod *unstructured.Unstructured, pvcs, written []strin
 	}
 	volume.Answers = append(volume.Answers, status.State)
 	if status.Unwritable = volume.Unwritable; !volume.Receipt.IsZero() && status.State != chroma.VolumeRefused {
-		volume.Receipt.Start, volume.Receipt.Content = strconv.Itoa(len(volume.Answers)), strconv.Itoa(volume.Writes)
+		volume.Receipt.Start, volume.Receipt.Contents = strconv.Itoa(len(volume.Answers)), strconv.Itoa(volume.Writes)
 		status.Receipt = volume.Receipt.String()
 	}
 	if status.State == chroma.VolumeRefused {

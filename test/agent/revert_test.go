@@ -44,6 +44,10 @@ func TestRevertedVolumeReplacesNoBackup(t *testing.T) {
 	}
 	f = f.serve()
 	add(t, f.chroma, f.collection, 500, 10)
+	if f.stop(); f.startsBehind(idle) {
+		t.Error("a second start forgets that the volume has lost no write")
+	}
+	f = f.serve()
 	newer := f.mustBackup(t, secret)
 	f.stop()
 	if f.startsBehind(newer, "--compact=1") {
@@ -52,7 +56,19 @@ func TestRevertedVolumeReplacesNoBackup(t *testing.T) {
 
 	revert()
 	f = f.serve()
-	add(t, f.chroma, f.collection, 1000, 100) // The log is now longer than that of the backup.
+	add(t, f.chroma, f.collection, 1000, 10) // The log is now as long as that of the backup.
+	if f.stop(); !f.startsBehind(newer) {
+		t.Error("as many other writes hide the loss")
+	}
+	f = f.serve()
+	add(t, f.chroma, f.collection, 1010, 90)
+	f.knows("tr0ub4dor")
+	for range 3 {
+		if message, succeeded := f.backup(t, f.store.secret("demo", "tr0ub4dor")); succeeded {
+			t.Fatalf("want a failure with a wrong password, got %s", message)
+		}
+	}
+	f.knows(password)
 	for range 3 {
 		message, succeeded := f.backup(t, secret, "--keep=last=1")
 		got := v1alpha1.BackupStatus{}

@@ -59,6 +59,7 @@ func singlePatient(t *testing.T, port string) *patient {
 func hostPathPatient(t *testing.T, port string) *patient {
 	t.Helper()
 	c := newSingleNodeVictim(t, port, 0, map[string]any{"backup": yearlyBackup()})
+	c.setInFile("spec.backup.schedule", dailyLater)
 	c.setInFile("spec.crossplane.compositionRef.name", compositionOfChromas)
 	for _, name := range []string{c.unique + "-a", c.unique + "-b"} {
 		c.makeHostPath(name, c.namespace, name)

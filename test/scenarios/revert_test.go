@@ -105,7 +105,7 @@ func TestStepsShowOutdatedVolume(t *testing.T) {
 	r := newRunWithSavedData(t, true)
 	r.restartOn(func(v *simulator.Volume) { v.Receipt = receipt.Receipt{Volume: "V", Number: 3} })
 	r.oracle.lostWrites = true
-	r.setContinuousPod(announced(false, `{"ahead":{"snapshot":"57e957e9","time":"NOW","receipt":"V/9/earlier/other"}}`))
+	r.setContinuousPod(announced(false, `{"ahead":{"snapshot":"57e957e9","time":"NOW","receipt":"V/9/earlier//other"}}`))
 	r.want("demo", finding.DataIntact, metav1.ConditionFalse, finding.VolumeOutdated)
 	r.SetStuck(kindPod, namespace, "steps", false)
 	r.must(r.Delete(kindPod, namespace, "steps", metav1.DeletePropagationBackground))

@@ -77,6 +77,13 @@ func (b Backup) agent() backupport.Client { return backupport.Client{URL: b.Agen
 
 // save a copy of the database. If the agent does not know its format, save its records.
 func (b Backup) save(ctx context.Context, to saver, out io.Writer) (*v1alpha1.BackupStatus, error) {
+	// A repository that does not open can have newer backups, and a receipt must not pass them unseen.
+	if to.earlier.IsZero() {
+		var err error
+		if to.earlier, _, err = to.prepare(ctx); err != nil {
+			return nil, err
+		}
+	}
 	newest, _ := to.earlier.Previous(to.request.Of)
 	asked := backupport.Question{Newest: newest.Receipt, GivenUp: to.earlier.GivenUp(to.request)}
 	got, err := b.fetch(ctx, to.folder, asked)
@@ -120,7 +127,7 @@ func verifyCopy(ctx context.Context, folder string) (contents catalog.Contents, 
 			return contents, 0, err
 		}
 	}
-	contents.Receipt.Content = chromadb.ContentIn(ctx, folder)
+	contents.Receipt.Contents = chromadb.ContentIn(ctx, folder)
 	contents.Set, err = repository.ListCollections(folder, found.All)
 	return contents, found.Size, err
 }

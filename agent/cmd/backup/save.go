@@ -85,7 +85,7 @@ func (s saver) save(ctx context.Context, began time.Time, fill filler) (*v1alpha
 		return nil, err
 	}
 	contents.Image, contents.Product = s.image, s.product
-	contents.Receipt = s.receipt.With(contents.Receipt.Content)
+	contents.Receipt = s.receipt.With(contents.Receipt.Contents)
 	contents.Incomplete = catalog.Abridged(contents.Incomplete)
 	if s.review != nil {
 		if err := s.review(ctx, earlier, &contents); err != nil {

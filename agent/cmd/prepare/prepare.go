@@ -74,7 +74,9 @@ func (p Prepare) beginReceipt(ctx context.Context, status v1alpha1.VolumeStatus,
 	if status.State != v1alpha1.VolumeDatabaseDamaged && status.State != v1alpha1.VolumeNotChecked {
 		content = chromadb.ContentIn(ctx, p.Folder)
 	}
-	_, started, err := state.ChangeReceipt(p.Folder, func(r receipt.Receipt) receipt.Receipt { return r.AtStart(content) })
+	_, started, err := state.ChangeReceipt(p.Folder, func(r receipt.Receipt) receipt.Receipt {
+		return r.AtStart(p.PVC, content)
+	})
 	if err != nil {
 		fmt.Fprintln(out, err)
 		return ""

@@ -15,7 +15,7 @@ import (
 func TestStoredKeys(t *testing.T) {
 	const text = `{
 		"checked": "2026-01-01T00:00:00Z", "erased": {"request": "1", "state": "Erased"}, "backedUp": "2026-01-02T00:00:00Z", "restartedFor": 7,
-		"receipt": "V/3/S/c",
+		"receipt": "V/3/S/P/c",
 		"record": {"starts": 3}, "migration": {"pending": true, "count": 18}, "lineage": "line", "copied": "2026-01-03T00:00:00Z",
 		"suspectVectors": true, "warnUntil": 4, "logComplete": true, "wholeLog": true, "historyShortened": true,
 		"onlyInLog": true, "compactionFailure": "failure", "checkAll": true,

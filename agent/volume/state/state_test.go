@@ -52,7 +52,7 @@ func january(day int) time.Time { return time.Date(2026, 1, day, 0, 0, 0, 0, tim
 
 func fullState() State {
 	return State{
-		Lasting:  Lasting{Checked: january(1), Erased: &v1alpha1.CompactResult{Request: "1", State: v1alpha1.CompactErased}, BackedUp: january(2), RestartedFor: 7, Receipt: receipt.Parse("V/3/S/c")},
+		Lasting:  Lasting{Checked: january(1), Erased: &v1alpha1.CompactResult{Request: "1", State: v1alpha1.CompactErased}, BackedUp: january(2), RestartedFor: 7, Receipt: receipt.Parse("V/3/S/P/c")},
 		Origin:   Origin{Record: versions.Record{Starts: 3}, Migration: Migration{Pending: true, Count: 18}, Lineage: "line", Copied: january(3)},
 		Findings: Findings{Suspicion: Suspicion{SuspectVectors: true, WarnUntil: 4}, Log: LogShortened, OnlyInLog: true, CompactionFailure: "failure", CheckAll: true},
 		Start: Start{

@@ -92,7 +92,7 @@ type Unwritable string
 const (
 	// VolumeReadOnly is mounted read-only, for example after an error of its file system.
 	VolumeReadOnly Unwritable = "ReadOnly"
-	// VolumeOfOtherUser has a folder or a database that the user of the Pod may not change.
+	// VolumeOfOtherUser has a folder or a file that the user of the Pod may not change.
 	VolumeOfOtherUser Unwritable = "OtherUser"
 )
 

@@ -67,7 +67,8 @@ func intact(reason finding.Reason) metav1.ConditionStatus {
 	case finding.Intact, finding.IndexRebuilt:
 		return metav1.ConditionTrue
 	case finding.IndexNotBuilt, finding.IndexLacksRoom, finding.IndexDamaged, finding.DatabaseDamaged,
-		finding.DataMissing, finding.LogIncomplete, finding.ServerStalled, finding.VolumeOutdated:
+		finding.DataMissing, finding.LogIncomplete, finding.ServerStalled, finding.VolumeOutdated,
+		finding.VolumeNotWritable:
 		return metav1.ConditionFalse
 	}
 	return metav1.ConditionUnknown

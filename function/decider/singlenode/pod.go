@@ -114,7 +114,7 @@ func (a assessment) outdated() bool {
 func (a assessment) keep() podPlan {
 	plan := podPlan{ttl: ttlWaiting, server: finding.First(
 		a.pod.mountState(a.answers, a.Now), a.filling.progress, a.accessState(),
-		a.pod.unlessUnwritable(a.pod.serverState(a.Now)),
+		a.unlessUnwritable(a.pod.serverState(a.Now)),
 	)}
 	if plan.server.Reason == finding.PodReady && a.awaitsGrowth() {
 		plan.server = finding.New(finding.PodStarting, nil).

@@ -100,7 +100,7 @@ func (p *serverPod) readReports() {
 		}
 	}
 	if prepared != nil { // A later report is about the same start.
-		p.report.Receipt = prepared.Receipt
+		p.report.Receipt, p.report.Unwritable = prepared.Receipt, cmp.Or(p.report.Unwritable, prepared.Unwritable)
 	}
 }
 
@@ -146,7 +146,10 @@ func (w world) dataFinding(volume *chroma.VolumeStatus, without chroma.Retry) fi
 		}
 		return finding.New(finding.DataMissing, nil).In(finding.EmptyWithBackups)
 	}
-	return w.reportFinding(*volume)
+	if volume.State == chroma.VolumeDatabaseDamaged {
+		return w.reportFinding(*volume)
+	}
+	return finding.First(w.unwritable(), w.reportFinding(*volume))
 }
 
 // reportFinding is what a report of the agent means for the user.

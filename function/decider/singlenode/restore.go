@@ -68,7 +68,7 @@ func (w world) withRestore() world {
 		return w
 	}
 	if w.filling.replacesPod = seen.PodID != w.filling.work.PodID; !w.filling.replacesPod {
-		w.filling.progress = w.restore.WithChoices(w.pod.unlessUnwritable(w.unlessVolumeGrows(progress)))
+		w.filling.progress = w.restore.WithChoices(w.unlessRestoreCannotWrite(w.unlessVolumeGrows(progress)))
 	}
 	w.filling.identity = identityFor(*w.filling.work, w.chroma.Spec)
 	return w

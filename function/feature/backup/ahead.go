@@ -18,7 +18,7 @@ func (a Attempts) Ahead(started string, ofSteps chroma.NewerBackup) (_ chroma.Ne
 	volume := receipt.Parse(started)
 	newest, saved := chroma.NewerBackup{}, receipt.Receipt{}
 	for _, one := range known {
-		if r := receipt.Parse(one.Receipt); r.Volume == volume.Volume && r.Number > saved.Number {
+		if r := receipt.Parse(one.Receipt); volume.Continues(r) && r.Number > saved.Number {
 			newest, saved = one, r
 		}
 	}

@@ -52,7 +52,9 @@ func (r Restore) fillFinding(server finding.Finding) finding.Finding {
 	switch server.Reason {
 	case finding.RestoreFailed:
 		return finding.Finding{Reason: finding.RestoreBlocked, Detail: server.Detail, Facts: pod}
-	case finding.RestoreNeedsAgent, finding.VolumeNotWritable:
+	case finding.VolumeNotWritable:
+		return server
+	case finding.RestoreNeedsAgent:
 		return finding.Finding{Reason: finding.RestoreBlocked, Detail: server.Text()}
 	case finding.Restoring:
 		return finding.Finding{Reason: finding.RestoreRunning, Detail: "It fills the new volume.", Facts: pod}

@@ -62,9 +62,10 @@ func (p Past) withHiddenStarts(agents []Agent, loadingAt func(Agent, time.Time) 
 			if !restart.Time.Before(agent.Start.Time) || loadingAt(agent, restart.Time) != nothing {
 				continue
 			}
-			// Otherwise the whole Vald was filled after the restart.
+			// Otherwise the whole Vald was filled after the restart, or clients have replaced all vectors since.
 			had, _ := p.countBeforeStart(earlier)
-			if had > 0 || slices.ContainsFunc(agents, func(other Agent) bool { return loadingAt(other, restart.Time) == intact }) {
+			isJudged := p.Status.Backup != nil && p.Status.Backup.Time.After(restart.Time)
+			if had > 0 && !isJudged || slices.ContainsFunc(agents, func(other Agent) bool { return loadingAt(other, restart.Time) == intact }) {
 				judged[i] = earlier
 			}
 			break

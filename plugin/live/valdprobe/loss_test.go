@@ -153,13 +153,16 @@ func TestSecondRestartHidesNoLoss(t *testing.T) {
 		oldest  [2]int
 		counted int64
 		handled int
-		want    finding.Reason
+		// restored says that the count is that of a restore, and that a backup has followed the restarts.
+		restored bool
+		want     finding.Reason
 	}{
 		"KeptItsIndex":      {oldest: [2]int{1, 1}, counted: 9},
 		"OthersHaveOlder":   {oldest: [2]int{1, 4}, want: finding.AgentStartedEmpty},
 		"BackupHadVectors":  {oldest: [2]int{4, 4}, counted: 9, want: finding.AgentLostIndex},
 		"FilledAfterwards":  {oldest: [2]int{4, 4}},
 		"RebuiltAfterwards": {oldest: [2]int{6, 6}},
+		"RebuiltAndSaved":   {oldest: [2]int{6, 6}, counted: 9, restored: true},
 		"Handled":           {oldest: [2]int{1, 4}, counted: 9, handled: 4},
 	} {
 		past := Past{Status: valdv1.ValdOperatorReleaseStatus{
@@ -167,6 +170,10 @@ func TestSecondRestartHidesNoLoss(t *testing.T) {
 			Restarts:    map[string][]metav1.Time{"1": {hour(5), hour(3)}},
 			Backup:      &chroma.BackupStatus{Time: hour(2), Agents: &map[string]int64{"1": tc.counted}},
 		}}
+		if tc.restored {
+			past.Status.Restore = &chroma.RestoreStatus{Time: hour(2), Agents: past.Status.Backup.Agents}
+			past.Status.Backup.Time = hour(7)
+		}
 		past.Status.LossHandledAt = new(hour(tc.handled))
 		agents := []Agent{
 			{Name: "0", Start: Start{Time: hour(0).Time, found: intact}}, {Name: "1", Start: Start{Time: hour(5).Time, found: intact}},

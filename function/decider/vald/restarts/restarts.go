@@ -71,6 +71,10 @@ func (a Agents) Restarts(
 ) (all map[string][]metav1.Time) {
 	handled, starts := HandledUntil(status, annotations), a.starts()
 	for name, first := range status.FirstStarts {
+		// The ValdRelease was created again, or the agent was removed and added.
+		if last := status.Backup; last != nil && last.Agents != nil && (*last.Agents)[name] > 0 && last.Time.Before(&first) {
+			first = last.Time
+		}
 		times := slices.DeleteFunc(append([]metav1.Time{starts[name]}, status.Restarts[name]...), func(at metav1.Time) bool {
 			return !at.After(first.Time) || !at.After(handled)
 		})
