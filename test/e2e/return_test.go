@@ -73,7 +73,7 @@ func TestFolderNamedAfterPVC(t *testing.T) {
 	c := newSingleNodeVictim(t, "7069", 0, map[string]any{"backup": yearlyBackup()})
 	folder := filepath.Join(c.namespace, "demo-1")
 	c.makeHostPath(c.unique+"-a", c.namespace, folder)
-	c.firstDay()
+	admit(c.disaster)
 	c.makeHostPath(c.unique+"-b", c.namespace, folder)
 	server, replace := c.pod("demo").UID, []string{"restore", "latest", "--into=demo", "--replace", "--yes"}
 	c.says(c.shown(refused, replace...), "names the folder after the PVC", "--name demo-restored")
