@@ -20,7 +20,8 @@ var refusal = regexp.MustCompile(`(?i)` + strings.Join([]string{
 }, "|"))
 
 // archived matches the answers of S3 and of Azure to a read of a file that a lifecycle rule has moved to an archive.
-var archived = regexp.MustCompile(`not valid for the object's (storage class|access tier)|InvalidObjectState|BlobArchived`)
+var archived = regexp.MustCompile(
+	`not valid for the object's (storage class|access tier)|InvalidObjectState|BlobArchived`)
 
 // unreachable matches the causes of a wrong address, and of a store that is down.
 var unreachable = regexp.MustCompile(

@@ -38,7 +38,8 @@ func (b Backup) sizesUntil() []size {
 	if len(earlier) > 0 && sizeStep*max(own.records-earlier[0].records, earlier[0].records-own.records) <= own.records {
 		own.records, earlier = earlier[0].records, earlier[1:]
 	}
-	sizes := slices.DeleteFunc(append([]size{own}, earlier...), func(s size) bool { return b.Time.Sub(s.until) > lossPeriod })
+	isOld := func(s size) bool { return b.Time.Sub(s.until) > lossPeriod }
+	sizes := slices.DeleteFunc(append([]size{own}, earlier...), isOld)
 	return sizes[:min(len(sizes), mostSizes)]
 }
 

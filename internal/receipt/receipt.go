@@ -94,7 +94,7 @@ func (r Receipt) Lacks(backup Receipt) bool {
 		!slices.Contains(r.contents(), backup.Contents)
 }
 
-// Next returns the receipt of a volume after one more backup, which follows the newest one. A volume that lacks that one
+// Next returns the receipt of a volume after one more backup, which follows the newest one. A volume that lacks it
 // keeps its number, and so stays behind, until a user gives up a backup that it lacks.
 func (r Receipt) Next(newest, givenUp Receipt) Receipt {
 	if r.IsZero() || r.Lacks(newest) && !r.Lacks(givenUp) {

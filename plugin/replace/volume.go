@@ -173,7 +173,8 @@ func (v Volume) storage() string {
 	field := func(path ...string) string { return live.Text(v.PV, append([]string{"spec"}, path...)...) }
 	// The handles of the CSI drivers for NFS and SMB differ even for the same folder.
 	folder := cmp.Or(field("csi", "volumeAttributes", "subdir"), field("csi", "volumeAttributes", "subDir"))
-	return cmp.Or(folder, field("csi", "volumeHandle"), field("local", "path"), field("hostPath", "path"), field("nfs", "path"))
+	return cmp.Or(folder, field("csi", "volumeHandle"),
+		field("local", "path"), field("hostPath", "path"), field("nfs", "path"))
 }
 
 // CheckNextDiffers returns an error if the provisioner would give the next PVC the folder of this one, because both

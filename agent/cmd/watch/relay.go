@@ -21,7 +21,7 @@ func (w Watch) passStatus(folder string, log func(error)) (end bool) {
 	}
 	message, changed := keeper.Changed(folder)
 	var status v1alpha1.VolumeStatus
-	if volume.HasTurnedReadOnly(folder) && json.Unmarshal(message, &status) == nil { // The volume cannot store that itself.
+	if volume.HasTurnedReadOnly(folder) && json.Unmarshal(message, &status) == nil { // The volume cannot store that.
 		status.Unwritable = v1alpha1.VolumeReadOnly
 		message, changed = report.Message(status), true
 	}

@@ -31,7 +31,8 @@ func Fill(ctx context.Context, folder string, restore func(folder string) error)
 		return true, err
 	}
 	// A user's own snapshot of a folder has the receipt of its volume, and would seem to be behind the later backups.
-	if _, _, err := state.ChangeReceipt(from, func(receipt.Receipt) receipt.Receipt { return receipt.Receipt{} }); err != nil {
+	none := func(receipt.Receipt) receipt.Receipt { return receipt.Receipt{} }
+	if _, _, err := state.ChangeReceipt(from, none); err != nil {
 		return true, err
 	}
 	if repair.HasRemains(folder) {

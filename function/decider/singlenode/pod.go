@@ -92,7 +92,8 @@ func (a assessment) waitForDeletion() podPlan {
 
 // deletedBefore says whether Crossplane was told to delete the Pod. An answer that shows it alive can be out of date:
 // keeping the Pod would then create it again. A Pod that still exists after a minute was never deleted, and is adopted
-// if its image is allowed. So is a Pod that Crossplane has forgotten with all other resources, as after kubectl replace.
+// if its image is allowed. So is a Pod that Crossplane has forgotten with all other resources, as after kubectl
+// replace.
 func (a assessment) deletedBefore() bool {
 	if a.Observed[chroma.RolePod] != nil || metav1.GetControllerOf(a.pod) == nil {
 		return false

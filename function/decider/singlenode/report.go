@@ -186,7 +186,9 @@ func (w world) reportFinding(volume chroma.VolumeStatus) finding.Finding {
 
 // unlessOutdated returns what was found about the data, unless the volume has gone back in time. Only data that is gone
 // or unreadable is worse.
-func (w world) unlessOutdated(found finding.Finding, volume *chroma.VolumeStatus, last backup.Attempts) finding.Finding {
+func (w world) unlessOutdated(
+	found finding.Finding, volume *chroma.VolumeStatus, last backup.Attempts,
+) finding.Finding {
 	if volume == nil || w.chroma.Spec.Backup == nil || found.Reason == finding.DataMissing ||
 		found.Reason == finding.DatabaseDamaged {
 		return found

@@ -8,7 +8,7 @@ import (
 	agentreport "github.com/function-chroma/function-chroma/internal/report"
 )
 
-// unwritable says why the server in a Pod, which can be nil, cannot write to its volume. None: the agent knows no cause.
+// unwritable says why the server cannot write to its volume. None: the agent knows no cause.
 func (w world) unwritable() finding.Finding {
 	if w.pod == nil || w.pod.report == nil {
 		return finding.Finding{}
