@@ -10,6 +10,7 @@ spec:
     size: 10Gi
   resources:
     limits: {memory: 2Gi}
+  exactSearch: true # fast searches within one user or one file
   access:
     tokensSecret: {name: demo-tokens}
     # tlsSecret: {name: demo-tls} # of type kubernetes.io/tls, for example from cert-manager

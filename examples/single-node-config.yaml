@@ -20,6 +20,7 @@ spec:
     - http://localhost:3000
   access: # without tokens, everyone who reaches the load balancer could delete the data
     tokensSecret: {name: search-tokens}
+  exactSearch: true
   service:
     type: LoadBalancer
     annotations:

@@ -13,6 +13,7 @@ spec:
   resources:
     requests: {cpu: 250m, memory: 2Gi}
     limits: {memory: 2Gi}
+  exactSearch: true
   access:
     tokensSecret: {name: team-tokens}
     tlsSecret: {name: team-tls}

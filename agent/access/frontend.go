@@ -20,7 +20,8 @@ const longestLookup = 10 * time.Second
 // frontend who owns a collection.
 func NewForFrontend(frontend *url.URL, tokens *Tokens, observers ...func(Request)) http.Handler {
 	client := &http.Client{Transport: NewTransport(&net.Dialer{}), Timeout: longestLookup}
-	return newProxy(frontend, harm.Distributed, tokens, func(expected token.Scope) FindOwners {
+	transport := NoticingEnds(NewTransport(&net.Dialer{}))
+	return newProxy(frontend, harm.Distributed, transport, tokens, func(expected token.Scope) FindOwners {
 		return func(ctx context.Context, id string, found func(id, tenant, database string)) error {
 			if id == "" {
 				return nil // The API cannot list the collections of all tenants.

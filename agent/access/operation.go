@@ -83,6 +83,15 @@ func UseOf(request *http.Request) overlap.Use {
 	}
 }
 
+// searchedBy returns the ID of the collection that a request searches with query. Empty: it is another request.
+func searchedBy(request *http.Request) string {
+	called := callOf(request.Method, request.URL.EscapedPath())
+	if id, valid := called.collectionID(); valid && called.name == "collection_query" {
+		return id
+	}
+	return ""
+}
+
 // EffectOf a request.
 func EffectOf(request *http.Request) Effect {
 	return callOf(request.Method, request.URL.EscapedPath()).effect

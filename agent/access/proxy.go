@@ -16,6 +16,7 @@ import (
 	"strconv"
 
 	"github.com/function-chroma/function-chroma/agent/access/cors"
+	"github.com/function-chroma/function-chroma/agent/access/exact"
 	"github.com/function-chroma/function-chroma/agent/access/harm"
 	"github.com/function-chroma/function-chroma/agent/access/overlap"
 	"github.com/function-chroma/function-chroma/agent/provision"
@@ -36,16 +37,24 @@ const mostAttempts = 3
 
 // New returns a proxy for a single node. It tells the observers about each request.
 func New(server *url.URL, tokens *Tokens, find FindOwners, observers ...func(Request)) http.Handler {
-	return newProxy(server, harm.SingleNode, tokens, func(token.Scope) FindOwners { return find }, observers)
+	return NewWithSearcher(server, tokens, find, nil, observers...)
+}
+
+// NewWithSearcher is New with a searcher for filters with few matches. It can be nil.
+func NewWithSearcher(
+	server *url.URL, tokens *Tokens, find FindOwners, searcher *exact.Searcher, observers ...func(Request),
+) http.Handler {
+	transport := http.RoundTripper(overlap.NewTransport(NoticingEnds(NewTransport(&net.Dialer{})), UseOf, mostAttempts))
+	if searcher != nil { // It sees only requests that a token permits, and reads only their collection.
+		transport = searcher.Before(transport, searchedBy)
+	}
+	return newProxy(server, harm.SingleNode, transport, tokens, func(token.Scope) FindOwners { return find }, observers)
 }
 
 func newProxy(
-	server *url.URL, kind harm.Server, tokens *Tokens, find func(token.Scope) FindOwners, observers []func(Request),
+	server *url.URL, kind harm.Server, transport http.RoundTripper,
+	tokens *Tokens, find func(token.Scope) FindOwners, observers []func(Request),
 ) http.Handler {
-	transport := NoticingEnds(NewTransport(&net.Dialer{}))
-	if kind == harm.SingleNode {
-		transport = overlap.NewTransport(transport, UseOf, mostAttempts)
-	}
 	p := proxy{
 		forward: NewForwarder(server, kind, transport, refuseUnanswered, authorization, v1alpha1.TokenHeader),
 		owners:  newOwners(), find: find, tokens: tokens, provisioner: provision.New(server, NewTransport(&net.Dialer{})),

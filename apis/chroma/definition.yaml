@@ -5577,6 +5577,11 @@ spec:
                     Production'
                   reason: FieldValueForbidden
                   rule: has(self.profile) || !has(self.frontend) || !has(self.frontend.maxConcurrentRequests)
+              exactSearch:
+                description: |-
+                  ExactSearch lets the agent answer a search whose filter has few matches, like the chunks of one file. That is much
+                  faster in a large collection, and misses no neighbor. It needs access. A change restarts the server.
+                type: boolean
               gateway:
                 description: Gateway holds the requests of clients while the server
                   restarts. Adding, changing or removing it does not restart the server.
@@ -6449,6 +6454,16 @@ spec:
               message: 'maxSize is only for mode single-node: remove it'
               reason: FieldValueForbidden
               rule: self.mode != 'distributed' || !has(self.storage) || !has(self.storage.maxSize)
+            - fieldPath: .exactSearch
+              message: 'exactSearch is only for mode single-node: remove it'
+              reason: FieldValueForbidden
+              rule: self.mode != 'distributed' || !has(self.exactSearch) || !self.exactSearch
+            - fieldPath: .exactSearch
+              message: 'exactSearch needs the agent as the proxy in front of the server:
+                set access, or remove exactSearch'
+              reason: FieldValueForbidden
+              rule: self.mode == 'distributed' || !has(self.exactSearch) || !self.exactSearch
+                || has(self.access)
             - fieldPath: .maxMemory
               message: 'maxMemory is only for mode single-node: remove it'
               reason: FieldValueForbidden

@@ -64,6 +64,7 @@ type Watch struct {
 	LimitedTokens string `help:"Folder with the tokens for one tenant or database."`
 	Continuous    bool   `help:"Serve a continuous backup. The history then lasts at least an hour."`
 	Reported      bool   `help:"Another container reports a changed status, so do not end for that."`
+	ExactSearch   bool   `help:"Answer a search in the proxy if its filter has few matches. It needs --tokens."`
 }
 
 func (*Watch) name() string { return CommandWatch }

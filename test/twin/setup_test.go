@@ -112,6 +112,7 @@ func (s *setup) startPod() {
 		files := []string{"--folder=" + s.folder, "--termination-log=" + filepath.Join(own, "message"), "--relayed=" + filepath.Join(own, "relayed")}
 		must(s.T, s.run(append([]string{"prepare", "--pvc=1", "--version=chroma=" + version}, files...)...).Wait())
 		flags := []string{"watch", "--server=http://" + s.hidden, "--proxy=" + s.pod, "--address=127.0.0.1:0", "--backups=127.0.0.1:0"}
+		flags = append(flags, "--exact-search="+strconv.FormatBool(s.access))
 		watch = s.run(append(append(flags, files...), s.tokenFlags...)...)
 	}
 	_, text, _ := net.SplitHostPort(s.hidden)

@@ -99,5 +99,8 @@ func (s *sidecar) metrics() http.Handler {
 			return cmp.Or(s.steps.progress().IntervalSeconds, v1alpha1.DefaultContinuousInterval.Seconds())
 		}))
 	}
+	if s.searcher != nil {
+		collectors = append(collectors, s.searcher)
+	}
 	return s.requests.Handler(s.tokens, collectors...)
 }

@@ -18,6 +18,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/function-chroma/function-chroma/agent/access"
+	"github.com/function-chroma/function-chroma/agent/access/exact"
 	"github.com/function-chroma/function-chroma/agent/adminport"
 	"github.com/function-chroma/function-chroma/agent/continuous"
 	"github.com/function-chroma/function-chroma/agent/openfiles"
@@ -52,6 +53,8 @@ type sidecar struct {
 	volume   *described
 	// tokens is nil without the proxy.
 	tokens *access.Tokens
+	// searcher is nil without exact searches.
+	searcher *exact.Searcher
 	// steps is nil without a continuous backup.
 	steps *steps
 	// suspicions has a value while a check of the database is due.
@@ -69,6 +72,9 @@ type sidecar struct {
 // unready.
 func (w Watch) Run(ctx context.Context, out io.Writer) error {
 	log := func(err error) { fmt.Fprintln(out, err) }
+	if w.ExactSearch && w.Tokens == "" {
+		return errors.New("--exact-search needs the proxy: add --tokens")
+	}
 	if w.Report != "" {
 		w.awaitChange(ctx, w.Report, log)
 		return nil
@@ -157,7 +163,11 @@ func (s *sidecar) protect(ctx context.Context, out io.Writer, clients *sync.Wait
 	owners := func(ctx context.Context, id string, found func(id, tenant, database string)) error {
 		return chromadb.Owners(ctx, s.Folder, id, found)
 	}
-	proxy := access.New(server, s.tokens, owners, access.Log(slog.New(slog.NewJSONHandler(out, nil))), s.requests.Observe)
+	if s.ExactSearch {
+		s.searcher = exact.New(s.describeForSearch)
+	}
+	logged := access.Log(slog.New(slog.NewJSONHandler(out, nil)))
+	proxy := access.NewWithSearcher(server, s.tokens, owners, s.searcher, logged, s.requests.Observe)
 	proxy = s.unlessLost(server, proxy)
 	clients.Go(func() {
 		if err := (access.Server{Certificate: s.Certificate}).Serve(ctx, listener, proxy); err != nil {

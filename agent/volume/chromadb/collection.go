@@ -35,6 +35,8 @@ type Collection struct {
 	Parameters hnsw.Parameters `json:"-"`
 	// WasCosine says that the index can have normalized vectors, even if Chroma has forgotten the space.
 	WasCosine bool `json:"-"`
+	// HasForgottenSpace says that Chroma 0.x created it with another space. A running server can still use that one.
+	HasForgottenSpace bool `json:"-"`
 }
 
 // LocalIndex is the type of the index that this package understands.
@@ -53,16 +55,20 @@ func IndexFolder(db sqlite.Reader, c *Collection) string {
 
 // Collections of all databases, sorted by name.
 func Collections(ctx context.Context, db sqlite.Reader) ([]Collection, error) {
-	return readCollections(ctx, db, `SELECT name FROM pragma_table_info('collections')`)
+	return readCollections(ctx, db, allColumns, "")
 }
+
+const allColumns = `SELECT name FROM pragma_table_info('collections')`
 
 // Positions returns the collections without the parameters of their indexes, which take the longest to read.
 func Positions(ctx context.Context, db sqlite.Reader) ([]Collection, error) {
-	return readCollections(ctx, db, `SELECT name FROM pragma_table_info('collections') WHERE name = 'database_id'`)
+	return readCollections(ctx, db, allColumns+` WHERE name = 'database_id'`, "")
 }
 
-// readCollections with the optional columns that a query names.
-func readCollections(ctx context.Context, db sqlite.Reader, optional string) ([]Collection, error) {
+// readCollections with the optional columns that a query names. The condition can be empty.
+func readCollections(
+	ctx context.Context, db sqlite.Reader, optional, condition string, arguments ...any,
+) ([]Collection, error) {
 	// Older formats lack these columns.
 	columns := map[string]string{"config_json_str": "NULL", "schema_str": "NULL", "database_id": "NULL"}
 	if err := db.Each(ctx, func(row sqlite.Scanner) error {
@@ -84,6 +90,7 @@ func readCollections(ctx context.Context, db sqlite.Reader, optional string) ([]
 			&s.configuration, &s.schema, &s.space, &s.m, &s.ef)
 		c.Indexed, c.Applied, c.Parameters = NumberOf(indexed), NumberOf(applied), s.parameters(c.Dimension)
 		c.WasCosine = s.space.String == "cosine"
+		c.HasForgottenSpace = s.space.Valid && s.space.String != c.Parameters.Space
 		all = append(all, c)
 		return err
 	}, `SELECT c.id, c.name, d.name, d.tenant_id, coalesce(c.dimension, 0), v.id, v.type, m.id,
@@ -95,7 +102,7 @@ func readCollections(ctx context.Context, db sqlite.Reader, optional string) ([]
 		FROM collections c `+database+`
 		JOIN segments v ON v.collection = c.id AND v.scope = 'VECTOR'
 		JOIN segments m ON m.collection = c.id AND m.scope = 'METADATA'
-		ORDER BY d.tenant_id, d.name, c.name`)
+		`+condition+` ORDER BY d.tenant_id, d.name, c.name`, arguments...)
 	return all, err
 }
 

@@ -101,6 +101,8 @@ type Chroma struct {
 // +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.backup) || !has(self.backup.continuous)`,message="continuous is only for mode single-node: remove it",fieldPath=`.backup.continuous`,reason=FieldValueForbidden
 // +kubebuilder:validation:XValidation:rule=`!has(self.backup) || !has(self.storage) || !has(self.storage.keepLog) || self.storage.keepLog`,message="a backup needs Chroma's log to restore the vectors: remove storage.keepLog: false, or remove backup",fieldPath=`.backup`,reason=FieldValueForbidden
 // +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.storage) || !has(self.storage.maxSize)`,message="maxSize is only for mode single-node: remove it",fieldPath=`.storage.maxSize`,reason=FieldValueForbidden
+// +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.exactSearch) || !self.exactSearch`,message="exactSearch is only for mode single-node: remove it",fieldPath=`.exactSearch`,reason=FieldValueForbidden
+// +kubebuilder:validation:XValidation:rule=`self.mode == 'distributed' || !has(self.exactSearch) || !self.exactSearch || has(self.access)`,message="exactSearch needs the agent as the proxy in front of the server: set access, or remove exactSearch",fieldPath=`.exactSearch`,reason=FieldValueForbidden
 // +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.maxMemory)`,message="maxMemory is only for mode single-node: remove it",fieldPath=`.maxMemory`,reason=FieldValueForbidden
 // +kubebuilder:validation:XValidation:rule=`self.mode == 'distributed' || !has(self.maxMemory) || has(self.resources) && has(self.resources.limits) && 'memory' in self.resources.limits`,message="maxMemory needs a limit to start from: set resources.limits.memory",fieldPath=`.maxMemory`,reason=FieldValueForbidden
 type ChromaSpec struct {
@@ -195,6 +197,11 @@ type ChromaSpec struct {
 	// Access lets only clients with a token reach the server. Without it, everyone who can reach the Service can read and change the data.
 	// +optional
 	Access *Access `json:"access,omitempty"`
+
+	// ExactSearch lets the agent answer a search whose filter has few matches, like the chunks of one file. That is much
+	// faster in a large collection, and misses no neighbor. It needs access. A change restarts the server.
+	// +optional
+	ExactSearch bool `json:"exactSearch,omitempty"`
 
 	// Gateway holds the requests of clients while the server restarts. Adding, changing or removing it does not restart the server.
 	// +optional

@@ -15,5 +15,6 @@ spec:
     size: 1Gi
   resources:
     limits: {memory: 2Gi}
+  exactSearch: true
   access:
     tokensSecret: {name: demo-tokens}

@@ -315,6 +315,9 @@ func (a assessment) newPod(plan podPlan) *applycorev1.PodApplyConfiguration {
 	}
 	if a.chroma.Spec.Access != nil {
 		pod = objects.WithAccess(pod, *a.chroma.Spec.Access)
+		if a.blueprint.spec.ExactSearch {
+			pod = objects.WithExactSearch(pod)
+		}
 	}
 	pod = objects.WithHistory(pod, a.blueprint.spec.Storage.HistoryOrDefault())
 	if a.continuous.Wanted() {

@@ -77,7 +77,7 @@ func (w wish) manifest(namespace string) *unstructured.Unstructured {
 		if w.tlsSecret != "" {
 			access["tlsSecret"] = fields{"name": w.tlsSecret}
 		}
-		spec["access"] = access
+		spec["access"], spec["exactSearch"] = access, true
 	}
 	if w.backupSecret != "" {
 		spec["backup"] = fields{

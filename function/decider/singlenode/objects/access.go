@@ -46,6 +46,11 @@ func WithAccess(pod *applycorev1.PodApplyConfiguration, spec chroma.Access) *app
 	return pod
 }
 
+// WithExactSearch lets the proxy in a Pod answer searches with few matches.
+func WithExactSearch(pod *applycorev1.PodApplyConfiguration) *applycorev1.PodApplyConfiguration {
+	return withWatch(pod, func(watch *arguments.Watch) { watch.ExactSearch = true })
+}
+
 // ReportsOnlyAtStart says whether a Pod has the proxy, but no container that reports a changed status of the volume.
 func ReportsOnlyAtStart(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool { return v.Name == access.VolumeTokens }) &&

@@ -72,10 +72,20 @@ func WithAgent(
 
 // WithHistory tells the container Watch how long the log keeps old states. The default is not written.
 func WithHistory(pod *applycorev1.PodApplyConfiguration, history time.Duration) *applycorev1.PodApplyConfiguration {
+	if history == chroma.DefaultHistory {
+		return pod
+	}
+	return withWatch(pod, func(watch *arguments.Watch) { watch.History = &history })
+}
+
+// withWatch changes the arguments of the agent beside the server.
+func withWatch(
+	pod *applycorev1.PodApplyConfiguration, change func(*arguments.Watch),
+) *applycorev1.PodApplyConfiguration {
 	for i := range pod.Spec.Containers {
-		if container := &pod.Spec.Containers[i]; *container.Name == Watch && history != chroma.DefaultHistory {
+		if container := &pod.Spec.Containers[i]; *container.Name == Watch {
 			watch, _ := arguments.Parse[arguments.Watch](container.Args) // This package wrote them.
-			watch.History = &history
+			change(&watch)
 			container.Args = arguments.Write(&watch)
 		}
 	}
@@ -89,13 +99,8 @@ func WithReport(
 	needs corev1.ResourceRequirements,
 ) *applycorev1.PodApplyConfiguration {
 	prepare := pod.Spec.InitContainers[0]
-	for i := range pod.Spec.Containers {
-		if container := &pod.Spec.Containers[i]; *container.Name == Watch {
-			watch, _ := arguments.Parse[arguments.Watch](container.Args) // This package wrote them.
-			watch.Reported = watch.Tokens == ""                          // The proxy never ends for a report.
-			container.Args = arguments.Write(&watch)
-		}
-	}
+	// The proxy never ends for a report.
+	pod = withWatch(pod, func(watch *arguments.Watch) { watch.Reported = watch.Tokens == "" })
 	pod.Spec.WithContainers(applycorev1.Container().
 		WithName(Report).
 		WithImage(*prepare.Image).

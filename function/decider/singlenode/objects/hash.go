@@ -29,6 +29,7 @@ type userSet struct {
 	PullSecrets       []chroma.SecretReference  `json:"pullSecrets,omitempty"`
 	LimitedTokens     *chroma.SecretReference   `json:"limitedTokens,omitempty"`
 	Continuous        bool                      `json:"continuous,omitempty"`
+	ExactSearch       bool                      `json:"exactSearch,omitempty"`
 }
 
 // UserHash of what a user set of the Pod. Only another hash replaces the Pod, not a newer version of the function.
@@ -51,6 +52,7 @@ func UserHash(spec *chroma.ChromaSpec, image string) string {
 	}
 	if spec.Access != nil {
 		set.Tokens, set.LimitedTokens = spec.Access.TokensSecret.Name, spec.Access.LimitedTokensSecret
+		set.ExactSearch = spec.ExactSearch
 		if spec.Access.TLSSecret != nil {
 			set.Certificate = spec.Access.TLSSecret.Name
 		}
