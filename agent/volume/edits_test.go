@@ -3,6 +3,8 @@ package volume_test
 import (
 	"bytes"
 	"errors"
+	"os"
+	"path/filepath"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -53,6 +55,10 @@ func TestEditIsCorrectedOnFullVolume(t *testing.T) {
 	n.write(3)
 	n.number(`DELETE FROM embeddings_queue WHERE seq_id > 200`)
 	occupy()
+	// Too little is free to complete the log, but enough to keep the brake from refusing the write.
+	taken, err := os.Stat(filepath.Join(folder, filler))
+	must(t, err)
+	must(t, os.Truncate(filepath.Join(folder, filler), taken.Size()-1<<20))
 	n.restart(options())
 	n.write(1)
 	if got := contentOf(t, n.chroma, "documents")["0"].Document; got != "night 4" {

@@ -19,6 +19,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/repository"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/catalog"
+	"github.com/function-chroma/function-chroma/internal/receipt"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
@@ -91,7 +92,8 @@ func TestRetentionKeepsOtherChromas(t *testing.T) {
 		t.Fatalf("want the snapshot of the other Chroma and the last two of this one, got %+v", all)
 	}
 	want := catalog.Contents{Image: "docker.io/chromadb/chroma:1.5.9", Product: "chroma", Format: "C", Collections: 1, Records: 100}
-	want.Copied, last.OwnerUID, last.ProvenAt = all[2].Time, "demo", nil
+	want.Receipt = receipt.Parse(last.Receipt)
+	want.Copied, last.OwnerUID, last.ProvenAt, last.Receipt = all[2].Time, "demo", nil, ""
 	if diff := cmp.Diff(want, all[2].Contents, cmpopts.IgnoreFields(want, "History", "Set")); diff != "" {
 		t.Errorf("the contents of the snapshot: -want, +got:\n%s", diff)
 	}

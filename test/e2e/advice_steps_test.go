@@ -138,10 +138,10 @@ func loseLogAndIndexes(p *patient) {
 		JOIN segments s ON s.id = segment_id WHERE scope = 'VECTOR' AND topic LIKE '%' || collection)"; truncate -s 1000 */data_level0.bin`)
 }
 
-// moveToSmallDisk leaves room for the log, but not for a copy of the database.
+// moveToSmallDisk leaves room for the log and the index, but not for a copy of the database.
 func moveToSmallDisk(p *patient) {
 	p.addCollection("filler", 900, 2048)
-	p.onStoppedVolume(`mount -t tmpfs -o size=$(($(du -sk . | cut -f1) * 3 / 2))k tmpfs "$0"; cp -a . "$0"`)
+	p.onStoppedVolume(`mount -t tmpfs -o size=$(($(du -sk . | cut -f1) * 5 / 2))k tmpfs "$0"; cp -a . "$0"`)
 	serverRuns(p)
 }
 
