@@ -361,6 +361,11 @@ bench-index: ## Compare the build of a vector index with hnswlib. Needs g++ and 
 .PHONY: bench-requests
 bench-requests: ## Compare the requests of Chroma alone and with the agent: RECORDS=100000 CHROMA=1.5.9 TUNING=LargeCollection. LOADED=<folder> keeps the data for later runs.
 	RECORDS=$(or $(RECORDS),100000) $(TEST) -run '^$$' -bench '$(or $(RUN),^BenchmarkRequests)' -benchtime $(or $(ROUNDS),21)x -timeout 0 ./test/agent
+	$(if $(RUN),,$(MAKE) bench-searches)
+
+.PHONY: bench-searches
+bench-searches: ## Compare exactSearch with Chroma alone, on a new, real cluster: RECORDS=100000. bench-requests ends with it.
+	$(MAKE) e2e E2E_TAGS=bench RUN='^TestMeasureSearches'
 
 .PHONY: bench-copy
 bench-copy: $(CACHE)/applications/requirements.txt ## Compare a copy with a loop of Chroma's Python client: RECORDS=100000.

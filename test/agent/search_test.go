@@ -37,14 +37,14 @@ type searching struct {
 
 const searchDimension, searchRecords = 24, 4000
 
-func startSearching(t *testing.T, version, folder string) searching {
+func startSearching(t *testing.T, version, folder string, forWatch ...string) searching {
 	t.Helper()
 	prepare(t, folder, version)
 	whole, limited, proxy := t.TempDir(), t.TempDir(), server.FreeAddress(t)
 	mounted.Secret(t, whole, map[string]string{"app": token})
 	mounted.Secret(t, limited, map[string]string{"other": "{token: token-of-other, tenant: other, database: shop}"})
 	running := server.Start(t, server.Require(t, version), server.Options{Volume: folder})
-	url, _ := watch(t, folder, "--exact-search", "--server="+running.URL, "--proxy="+proxy, "--tokens="+whole, "--limited-tokens="+limited)
+	url, _ := watch(t, folder, append(forWatch, "--exact-search", "--server="+running.URL, "--proxy="+proxy, "--tokens="+whole, "--limited-tokens="+limited)...)
 	awaitListener(t, proxy)
 	return searching{T: t, Rand: rand.New(rand.NewPCG(1, 2)), direct: running.URL, proxy: "http://" + proxy, metrics: url + "/metrics"}
 }
@@ -102,6 +102,22 @@ func (s searching) fill(space string) (client.Collection, map[string]chunk) {
 		}
 		body := object{"ids": ids, "embeddings": vectors, "documents": documents, "uris": uris, "metadatas": metadatas}
 		must(s, chroma.Call(s.Context(), http.MethodPost, routeOf(in, "add"), body, nil))
+	}
+	// The last write of a record can have another vector, no vector, or no effect.
+	ids := slices.Sorted(maps.Keys(model))
+	for _, route := range []string{"update", "upsert", "add", "update without vectors"} {
+		s.Shuffle(len(ids), func(i, j int) { ids[i], ids[j] = ids[j], ids[i] })
+		body, vectors := object{"ids": ids[:300], "metadatas": slices.Repeat([]any{object{"changed": route}}, 300)}, [][]float32{}
+		route, _, withoutVectors := strings.Cut(route, " ")
+		for _, id := range ids[:300] {
+			if vectors = append(vectors, s.vector()); route != "add" && !withoutVectors {
+				model[id] = chunk{vectors[len(vectors)-1], model[id].file}
+			}
+		}
+		if !withoutVectors {
+			body["embeddings"] = vectors
+		}
+		must(s, chroma.Call(s.Context(), http.MethodPost, routeOf(in, route), body, nil))
 	}
 	return in, model
 }
@@ -218,7 +234,7 @@ func TestExactSearchFindsTrueNeighbors(t *testing.T) {
 	for version, at := range map[string]level.Level{version: level.Merge, "1.0.6": level.All, "1.3.0": level.All, server.VecturaDB: level.All} {
 		t.Run(version, func(t *testing.T) {
 			skip.Below(t, at)
-			s := startSearching(t, version, t.TempDir())
+			s := startSearching(t, version, t.TempDir(), "--history=0s") // The agent merges the log meanwhile.
 			for _, space := range []string{"l2", "ip", "cosine"} {
 				in, model := s.fill(space)
 				s.compareSearches(space, in, model, 100)

@@ -11,33 +11,33 @@ import (
 
 // records are an answer of Chroma to get. Each value stays JSON, so that the client gets Chroma's own text.
 type records struct {
+	// list is the JSON of all ids.
+	list    string
 	ids     []string
 	columns map[string][]string
 }
 
-// readRecords with vectors of a dimension, and tell visit each vector.
-func readRecords(text string, dimension int, visit func([]float32)) (found records, valid bool) {
+// readRecords from an answer that has some columns. If it has vectors, it tells visit each one with its ID.
+func readRecords(
+	text string, included []string, dimension int, visit func(id string, vector []float32),
+) (found records, valid bool) {
 	fields, valid := fieldsOf(text, "ids", columnEmbeddings, columnDocuments, columnURIs, columnMetadatas, "include")
-	found = records{ids: elementsOf(fields["ids"]), columns: map[string][]string{}}
-	var vectors []string
-	valid = valid && eachVector(fields[columnEmbeddings], dimension, func(vector []float32, text string) {
-		vectors = append(vectors, text)
-		visit(vector)
-	})
-	found.columns[columnEmbeddings] = vectors
-	for _, column := range []string{columnDocuments, columnURIs, columnMetadatas} {
-		if orEmpty(fields[column]) != "" {
-			found.columns[column] = elementsOf(fields[column])
+	found = records{list: fields["ids"], ids: elementsOf(fields["ids"]), columns: map[string][]string{}}
+	for _, column := range included {
+		var values []string
+		if column != columnEmbeddings {
+			values = elementsOf(fields[column])
+		} else if !eachVector(fields[column], dimension, func(vector []float32, text string) {
+			if values = append(values, text); len(values) <= len(found.ids) {
+				visit(found.ids[len(values)-1], vector)
+			}
+		}) {
+			return found, false
 		}
+		found.columns[column], valid = values, valid && len(values) == len(found.ids)
 	}
-	for _, values := range found.columns {
-		valid = valid && len(values) == len(found.ids)
-	}
-	return found, valid
+	return found, valid && strings.HasPrefix(found.list, "[")
 }
-
-// matchesIn an answer to get. Its IDs come first, so this reads no vector.
-func matchesIn(answer string) int { return int(gjson.Get(answer, "ids.#").Int()) }
 
 func elementsOf(list string) (elements []string) {
 	gjson.Parse(list).ForEach(func(_, value gjson.Result) bool {
@@ -47,51 +47,9 @@ func elementsOf(list string) (elements []string) {
 	return elements
 }
 
-// A ranking has the nearest matches of each query vector.
-type ranking struct {
-	query
-	matches   records
-	neighbors [][]neighbor
-}
-
-// rank the matches in an answer to getOfMatches.
-func (q query) rank(answer string, in Collection) (_ ranking, valid bool) {
-	var distances []float32
-	m := newMeasure(in.Space, q.vectors)
-	matches, valid := readRecords(answer, in.Dimension, func(vector []float32) {
-		distances = m.appendDistances(distances, vector)
-	})
-	// Without conditions, Chroma's search fails for an ID that does not exist.
-	lacksID := !q.hasConditions() && len(matches.ids) != q.distinctIDs()
-	if !valid || lacksID || slices.ContainsFunc(distances, func(d float32) bool { return !isFinite(d) }) {
-		return ranking{}, false
-	}
-	return ranking{query: q, matches: matches, neighbors: nearest(distances, len(q.vectors), q.results)}, true
-}
-
-// chosen returns the positions of the matches that the answer has.
-func (r ranking) chosen() []int {
-	seen := map[int]bool{}
-	for _, one := range slices.Concat(r.neighbors...) {
-		seen[one.match] = true
-	}
-	return slices.Sorted(maps.Keys(seen))
-}
-
-// contents are the columns that the answer still lacks.
-func (r ranking) contents() []string {
-	return slices.DeleteFunc([]string{columnDocuments, columnURIs, columnMetadatas}, func(column string) bool {
-		return !r.includes(column) || len(r.matches.ids) == 0
-	})
-}
-
-// getOfContents asks for the vectors again, because they show whether a record has changed meanwhile.
-func (r ranking) getOfContents() string {
-	var ids []string
-	for _, match := range r.chosen() {
-		ids = append(ids, r.matches.ids[match])
-	}
-	return `{"ids":[` + strings.Join(ids, ",") + `],"include":` + listOf(append(r.contents(), columnEmbeddings)) + "}"
+// getOf asks for some columns of records, whose IDs are JSON.
+func getOf(ids, included []string) string {
+	return `{"ids":[` + strings.Join(ids, ",") + `],"include":` + listOf(included) + "}"
 }
 
 func listOf(names []string) string {
@@ -101,37 +59,116 @@ func listOf(names []string) string {
 	return `["` + strings.Join(names, `","`) + `"]`
 }
 
-// addContents from an answer to getOfContents, and say whether each chosen record still has its vector.
-func (r ranking) addContents(answer string, dimension int) (unchanged bool) {
-	found, valid := readRecords(answer, dimension, func([]float32) {})
-	for _, column := range r.contents() {
-		r.matches.columns[column] = make([]string, len(r.matches.ids))
-		valid = valid && found.columns[column] != nil
-	}
-	positions := make(map[string]int, len(found.ids))
-	for i, id := range found.ids {
-		positions[id] = i
-	}
-	for _, match := range r.chosen() {
-		i, exists := positions[r.matches.ids[match]]
-		if !valid || !exists || found.columns[columnEmbeddings][i] != r.matches.columns[columnEmbeddings][match] {
-			return false
+// A ranking collects the distances of the matches of a query, and then the contents of the nearest.
+type ranking struct {
+	query
+
+	measure measure
+	ids     []string
+	// distances has a row for each match, and in it a value for each query vector. A row is nil until it is measured.
+	distances [][]float32
+	neighbors [][]neighbor
+	// columns have the values of the chosen records, by their IDs.
+	columns map[string]map[string]string
+}
+
+func (q query) newRanking(ids []string, space string) *ranking {
+	return &ranking{query: q, measure: newMeasure(space, q.vectors), ids: ids, distances: make([][]float32, len(ids))}
+}
+
+// add the vector of a match.
+func (r *ranking) add(match int, vector []float32) { r.distances[match] = r.measure.distances(vector) }
+
+// unmeasured returns the IDs of the matches without a vector.
+func (r *ranking) unmeasured() (ids []string) {
+	for match, row := range r.distances {
+		if row == nil {
+			ids = append(ids, r.ids[match])
 		}
-		for _, column := range r.contents() {
-			r.matches.columns[column][match] = found.columns[column][i]
+	}
+	return ids
+}
+
+// addVectors from an answer to get.
+func (r *ranking) addVectors(answer string) (valid bool) {
+	positions := make(map[string]int, len(r.ids))
+	for match, id := range r.ids {
+		positions[id] = match
+	}
+	_, valid = readRecords(answer, []string{columnEmbeddings}, len(r.vectors[0]), func(id string, vector []float32) {
+		if match, isMatch := positions[id]; isMatch {
+			r.add(match, vector)
+		}
+	})
+	return valid
+}
+
+// choose the nearest matches, and return their positions by their IDs. It is not valid unless each match has distances.
+func (r *ranking) choose() (chosen map[string]int, valid bool) {
+	isUnusable := func(row []float32) bool {
+		return row == nil || slices.ContainsFunc(row, func(distance float32) bool { return !isFinite(distance) })
+	}
+	if slices.ContainsFunc(r.distances, isUnusable) {
+		return nil, false
+	}
+	r.neighbors, chosen = nearest(r.distances, len(r.vectors), r.results), map[string]int{}
+	for _, ofQuery := range r.neighbors {
+		for _, one := range ofQuery {
+			chosen[r.ids[one.match]] = one.match
+		}
+	}
+	return chosen, true
+}
+
+// contents are the columns that the answer needs of Chroma. The vectors show whether a record has changed meanwhile.
+func (r *ranking) contents() []string {
+	return slices.DeleteFunc([]string{columnEmbeddings, columnDocuments, columnURIs, columnMetadatas}, func(c string) bool {
+		return c != columnEmbeddings && !r.includes(c)
+	})
+}
+
+func (r *ranking) getOfContents(chosen map[string]int) string {
+	return getOf(slices.Collect(maps.Keys(chosen)), r.contents())
+}
+
+// addContents from an answer to getOfContents, and say whether Chroma's vectors of the chosen records have the same
+// distances. For cosine, Chroma returns a vector with other last digits than it has got.
+func (r *ranking) addContents(answer string, chosen map[string]int) (unchanged bool) {
+	const tolerance = 1e-5
+	confirmed := 0
+	found, valid := readRecords(answer, r.contents(), len(r.vectors[0]), func(id string, vector []float32) {
+		isClose := func(a, b float32) bool { return max(a-b, b-a) <= tolerance }
+		if match, isChosen := chosen[id]; isChosen && slices.EqualFunc(r.distances[match], r.measure.distances(vector), isClose) {
+			confirmed++
+		}
+	})
+	if !valid || confirmed != len(chosen) {
+		return false
+	}
+	r.columns = map[string]map[string]string{}
+	for column, values := range found.columns {
+		r.columns[column] = make(map[string]string, len(values))
+		for i, value := range values {
+			r.columns[column][found.ids[i]] = value
 		}
 	}
 	return true
 }
 
 // write the answer in Chroma's form, piece by piece.
-func (r ranking) write(put func(string)) {
+func (r *ranking) write(put func(string)) {
+	separate := func(position int) {
+		if position > 0 {
+			put(",")
+		}
+	}
 	table := func(value func(neighbor) string) {
 		put("[")
 		for i, ofQuery := range r.neighbors {
-			put(",["[1-min(i, 1):])
+			separate(i)
+			put("[")
 			for j, one := range ofQuery {
-				put(","[:min(j, 1)])
+				separate(j)
 				put(value(one))
 			}
 			put("]")
@@ -139,16 +176,16 @@ func (r ranking) write(put func(string)) {
 		put("]")
 	}
 	put(`{"ids":`)
-	table(func(n neighbor) string { return r.matches.ids[n.match] })
+	table(func(n neighbor) string { return r.ids[n.match] })
 	for _, column := range columns {
 		put(`,"` + column + `":`)
-		switch values := r.matches.columns[column]; {
+		switch values := r.columns[column]; {
 		case !r.includes(column):
 			put("null")
 		case column == columnDistances:
 			table(func(n neighbor) string { return floatText(n.distance) })
 		default:
-			table(func(n neighbor) string { return values[n.match] })
+			table(func(n neighbor) string { return values[r.ids[n.match]] })
 		}
 	}
 	put(`,"include":` + listOf(r.include) + "}")

@@ -13,14 +13,16 @@ type Collection struct {
 	Dimension int
 	// Records need only be counted up to EnoughRecords.
 	Records int
+	Vectors Vectors
 }
 
-// Chroma's search visits almost all records if few match, and a visit costs a fiftieth of a vector in JSON. Below
+// Vectors tells visit the present vectors of some records, whose IDs are a list in JSON. It may leave out any of them.
+type Vectors func(ctx context.Context, ids string, visit func(position int, vector []float32))
+
+// Chroma's search visits almost all records if few match, and fifty visits take longer than reading one vector. Below
 // fewestRecords, it takes less time than one more request. From mostMatches on, it finds its results early.
 const (
 	visitsPerMatch, fewestRecords, mostMatches = 50, 1000, 1200
-	// mostNumbers of all matches have about 14 MiB as JSON.
-	mostNumbers = 1_200_000
 	// EnoughRecords allow the most matches.
 	EnoughRecords = fewestRecords + visitsPerMatch*mostMatches
 )
@@ -30,7 +32,7 @@ func (c Collection) fewMatches() int {
 	if c.Dimension <= 0 {
 		return 0
 	}
-	return max(0, min(mostMatches, (c.Records-fewestRecords)/visitsPerMatch, mostNumbers/c.Dimension))
+	return max(0, min(mostMatches, (c.Records-fewestRecords)/visitsPerMatch))
 }
 
 // Describe the collection with an ID. In any doubt, it returns the zero value.
@@ -56,13 +58,14 @@ type described struct {
 }
 
 func (c *collections) of(ctx context.Context, id string) Collection {
+	ctx = context.WithoutCancel(ctx) // Other searches use the description too.
 	found, isKnown := c.lookUp(id)
 	switch {
 	case !isKnown:
 		c.reading.Lock()
 		return c.read(ctx, id)
 	case time.Since(found.at) > describedFor && c.reading.TryLock():
-		go c.read(context.WithoutCancel(ctx), id)
+		go c.read(ctx, id)
 	}
 	return found.Collection
 }
@@ -83,7 +86,7 @@ func (c *collections) read(ctx context.Context, id string) Collection {
 	found := c.describe(ctx, id)
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	if c.known == nil || len(c.known) >= 5*mostRemembered {
+	if c.known == nil || len(c.known) >= 2*mostRemembered {
 		c.known = map[string]described{}
 	}
 	c.known[id] = described{found, time.Now()}

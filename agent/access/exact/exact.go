@@ -1,12 +1,13 @@
 // Package exact answers a search whose filter has few matches. Chroma would walk its whole vector index for it.
 //
-// Chroma alone decides what matches: one get returns the matches with their vectors. This package computes their
-// distances and sorts them, and a second get returns the contents of the nearest. In any doubt, Chroma gets the search
-// unchanged, so each error is its own.
+// Chroma alone decides what matches: one get returns their IDs. This package reads their vectors from Chroma's log,
+// computes the distances and sorts them. A second get returns the contents of the nearest, and confirms their vectors.
+// In any doubt, Chroma gets the search unchanged, so each error is its own.
 package exact
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"hash/maphash"
 	"io"
@@ -14,6 +15,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unsafe"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/sync/semaphore"
@@ -47,10 +49,12 @@ type Searcher struct {
 func New(describe Describe) *Searcher {
 	s := &Searcher{
 		CounterVec: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "chroma_filtered_searches_total", Help: "Number of searches with a filter, by who has answered: agent or server.",
+			Name: "chroma_filtered_searches_total",
+			Help: "Number of searches with a filter, by who has answered: agent or server.",
 		}, []string{"by"}),
 		collections: collections{describe: describe}, seed: maphash.MakeSeed(),
-		requests: buffer.Budget{Most: mostOfRequests, Largest: largestRequest}, answers: semaphore.NewWeighted(mostOfAnswers),
+		requests: buffer.Budget{Most: mostOfRequests, Largest: largestRequest},
+		answers:  semaphore.NewWeighted(mostOfAnswers),
 	}
 	s.WithLabelValues("agent")
 	s.WithLabelValues("server")
@@ -89,10 +93,8 @@ func (t transport) RoundTrip(original *http.Request) (*http.Response, error) {
 	if !body.Whole() {
 		return t.next.RoundTrip(original)
 	}
-	var text strings.Builder
-	text.Grow(int(body.Size()))
-	_, _ = io.Copy(&text, body.Reader()) // It is in memory.
-	sent := split(text.String())
+	text, _ := readText(body.Reader(), body.Size()) // It is in memory.
+	sent := split(text)
 	if !sent.filter().hasFilter() {
 		return t.next.RoundTrip(original)
 	}
@@ -152,25 +154,45 @@ func (s *search) answer(sent request, collection string) (*http.Response, error)
 	if err != nil {
 		return nil, err
 	}
-	isBroad := matchesIn(matches) > in.fewMatches()
-	s.experience.note(filter, shape, isBroad, time.Now())
-	if isBroad {
+	found, valid := readRecords(matches, nil, in.Dimension, nil)
+	// Without conditions, Chroma's search fails for an ID that does not exist.
+	if !valid || !q.hasConditions() && len(found.ids) != q.distinctIDs() {
 		return nil, errDoubt
 	}
-	ranked, valid := q.rank(matches, in)
-	if !valid {
+	ranked, isBroad := q.newRanking(found.ids, in.Space), len(found.ids) > in.fewMatches()
+	if !isBroad && len(found.ids) > 0 {
+		in.Vectors(s.original.Context(), found.list, ranked.add)
+		isBroad = len(ranked.unmeasured()) > in.fewMatches()/2 // As JSON, a vector takes several times as long.
+	}
+	if s.experience.note(filter, shape, isBroad, time.Now()); isBroad {
 		return nil, errDoubt
 	}
-	if len(ranked.contents()) > 0 {
-		contents, err := s.get(ranked.getOfContents())
-		if err != nil {
-			return nil, err
-		}
-		if !ranked.addContents(contents, in.Dimension) {
-			return nil, errDoubt
-		}
+	if err := s.complete(ranked); err != nil {
+		return nil, err
 	}
 	return s.respond(ranked)
+}
+
+// complete a ranking with the vectors that the log lacks, and with the contents of the nearest matches.
+func (s *search) complete(ranked *ranking) error {
+	if ids := ranked.unmeasured(); len(ids) > 0 {
+		vectors, err := s.get(getOf(ids, []string{columnEmbeddings}))
+		if err != nil || !ranked.addVectors(vectors) {
+			return cmp.Or(err, errDoubt)
+		}
+	}
+	chosen, valid := ranked.choose()
+	if !valid {
+		return errDoubt
+	}
+	if len(chosen) == 0 {
+		return nil
+	}
+	contents, err := s.get(ranked.getOfContents(chosen))
+	if err != nil || !ranked.addContents(contents, chosen) {
+		return cmp.Or(err, errDoubt)
+	}
+	return nil
 }
 
 // get records from the same collection, with the headers of the client.
@@ -191,17 +213,23 @@ func (s *search) get(body string) (string, error) {
 	if response.StatusCode != http.StatusOK || !s.take(response.ContentLength) {
 		return "", errDoubt
 	}
-	var text strings.Builder
-	text.Grow(int(response.ContentLength))
-	if _, err := io.Copy(&text, response.Body); err != nil {
+	text, err := readText(response.Body, response.ContentLength)
+	if err != nil {
 		return "", errDoubt
 	}
 	s.last = response
-	return text.String(), nil
+	return text, nil
+}
+
+// readText of a known size without a second copy. The garbage collector would otherwise double the time of a search.
+func readText(from io.Reader, size int64) (string, error) {
+	text := make([]byte, size)
+	_, err := io.ReadFull(from, text)
+	return unsafe.String(unsafe.SliceData(text), len(text)), err //nolint:gosec,wrapcheck // Nothing changes the bytes.
 }
 
 // respond with the headers of Chroma, which browsers need. The memory stays taken until the client has the answer.
-func (s *search) respond(ranked ranking) (*http.Response, error) {
+func (s *search) respond(ranked *ranking) (*http.Response, error) {
 	size := 0
 	ranked.write(func(piece string) { size += len(piece) })
 	if !s.take(int64(size)) {

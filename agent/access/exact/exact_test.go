@@ -18,9 +18,10 @@ import (
 )
 
 // Only a script can change a record exactly between two requests. Its answers have the form of Chroma 1.5.9.
-func TestSecondGetDecidesWhoAnswers(t *testing.T) {
+func TestLastGetDecidesWhoAnswers(t *testing.T) {
 	const (
-		matches = `{"ids":["a","b"],"embeddings":[[3.0,0.0],[1.0,0.0]],"documents":null,"uris":null,"metadatas":null,"include":["embeddings"]}`
+		matches = `{"ids":["a","b"],"embeddings":null,"documents":null,"uris":null,"metadatas":null,"include":[]}`
+		vectors = `{"ids":["b"],"embeddings":[[1.0,0.0]],"documents":null,"uris":null,"metadatas":null,"include":["embeddings"]}`
 		search  = `{"where":{"k":1},"query_embeddings":[[0,0]],"n_results":1,"include":["documents","distances"]}`
 	)
 	for name, tc := range map[string]struct {
@@ -36,7 +37,7 @@ func TestSecondGetDecidesWhoAnswers(t *testing.T) {
 		"LittleMemory": {`{"ids":["b"],"embeddings":[[1.0,0.0]],"documents":["text"]}`, 12*mostMatches + 100, search},
 	} {
 		t.Run(name, func(t *testing.T) {
-			gets := []string{matches, tc.contents}
+			gets := []string{matches, vectors, tc.contents}
 			chroma := httptest.NewServer(http.HandlerFunc(func(response http.ResponseWriter, request *http.Request) {
 				if path.Base(request.URL.Path) == "query" {
 					_, _ = io.Copy(response, request.Body)
@@ -46,7 +47,8 @@ func TestSecondGetDecidesWhoAnswers(t *testing.T) {
 				gets = gets[1:]
 			}))
 			defer chroma.Close()
-			s := New(func(context.Context, string) Collection { return Collection{"l2", 2, EnoughRecords} })
+			onlyFirst := func(_ context.Context, _ string, visit func(int, []float32)) { visit(0, []float32{3, 0}) }
+			s := New(func(context.Context, string) Collection { return Collection{"l2", 2, EnoughRecords, onlyFirst} })
 			s.answers.TryAcquire(mostOfAnswers - tc.memory)
 			request, _ := http.NewRequestWithContext(t.Context(), http.MethodPost, chroma.URL+"/query", strings.NewReader(search))
 			response, err := s.Before(http.DefaultTransport, func(*http.Request) string { return "id" }).RoundTrip(request)
@@ -66,11 +68,9 @@ func TestSecondGetDecidesWhoAnswers(t *testing.T) {
 }
 
 func TestFewMatches(t *testing.T) {
-	for in, want := range map[Collection]int{
-		{"l2", 384, 1000}: 0, {"l2", 384, 2000}: 20, {"l2", 384, 100_000}: 1200, {"l2", 3072, 100_000}: 390, {}: 0,
-	} {
-		if got := in.fewMatches(); got != want {
-			t.Errorf("%v: want %d, got %d", in, want, got)
+	for records, want := range map[int]int{0: 0, 1000: 0, 2000: 20, 11_000: 200, 100_000: 1200} {
+		if got := (Collection{Dimension: 384, Records: records}).fewMatches(); got != want {
+			t.Errorf("with %d records: want %d, got %d", records, want, got)
 		}
 	}
 }

@@ -34,9 +34,9 @@ func lengthOf(vector []float32) float32 {
 	return float32(math.Sqrt(square))
 }
 
-// appendDistances of a vector, one for each query.
-func (m measure) appendDistances(distances []float32, vector []float32) []float32 {
-	length := float32(0)
+// distances of a vector, one for each query.
+func (m measure) distances(vector []float32) []float32 {
+	distances, length := make([]float32, 0, len(m.queries)), float32(0)
 	if m.space == "cosine" {
 		length = lengthOf(vector)
 	}
@@ -62,15 +62,17 @@ type neighbor struct {
 	distance float32
 }
 
-// nearest returns the nearest matches for each query. The distances are those of the first match, then of the second,
-// and so on. Of two matches with the same distance, the older record comes first.
-func nearest(distances []float32, queries, results int) [][]neighbor {
-	all, found := make([]neighbor, len(distances)/queries), make([][]neighbor, queries)
+// nearest returns the nearest matches for each query. The distances have a row for each match. Of two matches
+// with the same distance, the older record comes first.
+func nearest(distances [][]float32, queries, results int) [][]neighbor {
+	all, found := make([]neighbor, len(distances)), make([][]neighbor, queries)
 	for query := range found {
 		for match := range all {
-			all[match] = neighbor{match, distances[match*queries+query]}
+			all[match] = neighbor{match, distances[match][query]}
 		}
-		slices.SortFunc(all, func(a, b neighbor) int { return cmp.Or(cmp.Compare(a.distance, b.distance), a.match-b.match) })
+		slices.SortFunc(all, func(a, b neighbor) int {
+			return cmp.Or(cmp.Compare(a.distance, b.distance), a.match-b.match)
+		})
 		found[query] = slices.Clone(all[:min(results, len(all))])
 	}
 	return found

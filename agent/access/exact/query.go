@@ -100,7 +100,8 @@ func parseInclude(text string) (include []string, valid bool) {
 	for _, column := range list.Array() {
 		include = append(include, column.Str)
 	}
-	return include, list.IsArray() && !slices.ContainsFunc(include, func(c string) bool { return !slices.Contains(columns, c) })
+	isUnknown := func(column string) bool { return !slices.Contains(columns, column) }
+	return include, list.IsArray() && !slices.ContainsFunc(include, isUnknown)
 }
 
 func (q query) includes(column string) bool { return slices.Contains(q.include, column) }
@@ -114,10 +115,10 @@ func (q query) distinctIDs() int {
 	return len(seen)
 }
 
-// getOfMatches asks for the vectors of some matches.
+// getOfMatches asks for the IDs of some matches.
 func (q query) getOfMatches(limit int) string {
 	var body strings.Builder
-	body.WriteString(`{"include":["embeddings"],"limit":` + strconv.Itoa(limit))
+	body.WriteString(`{"include":[],"limit":` + strconv.Itoa(limit))
 	for _, field := range [][2]string{{"ids", q.ids}, {"where", q.where}, {"where_document", q.whereDocument}} {
 		if field[1] != "" {
 			body.WriteString(`,"` + field[0] + `":` + field[1])

@@ -1,6 +1,7 @@
 package exact
 
 import (
+	"math"
 	"strconv"
 )
 
@@ -51,8 +52,6 @@ func afterSpaces(text string, at int) int {
 // mostDigits and their power of ten are exact in a float64.
 const mostDigits = 15
 
-var powersOfTen = [mostDigits + 1]float64{1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15}
-
 // number reads a number at a position. Like Chroma, it rounds to a float64 first.
 func number(text string, start int) (_ float32, end int, valid bool) {
 	end, sign := start, 1.0
@@ -74,7 +73,7 @@ func number(text string, start int) (_ float32, end int, valid bool) {
 	if digits+decimals > mostDigits || end < len(text) && text[end]|' ' == 'e' {
 		return longNumber(text, start, end)
 	}
-	return float32(sign * float64(value) / powersOfTen[decimals]), end, digits > 0
+	return float32(sign * float64(value) / math.Pow10(decimals)), end, digits > 0
 }
 
 // longNumber has many digits, or an exponent that begins at a position.

@@ -10,6 +10,7 @@ import (
 	"net"
 	"net/url"
 	"os"
+	"runtime"
 	"runtime/debug"
 	"sync"
 	"sync/atomic"
@@ -163,13 +164,19 @@ func (s *sidecar) protect(ctx context.Context, out io.Writer, clients *sync.Wait
 	owners := func(ctx context.Context, id string, found func(id, tenant, database string)) error {
 		return chromadb.Owners(ctx, s.Folder, id, found)
 	}
+	searched := &searchedVolume{folder: s.Folder}
 	if s.ExactSearch {
-		s.searcher = exact.New(s.describeForSearch)
+		s.searcher = exact.New(searched.describe)
 	}
 	logged := access.Log(slog.New(slog.NewJSONHandler(out, nil)))
 	proxy := access.NewWithSearcher(server, s.tokens, owners, s.searcher, logged, s.requests.Observe)
 	proxy = s.unlessLost(server, proxy)
 	clients.Go(func() {
+		defer searched.close()
+		if s.ExactSearch { // With the agent's small heap, the garbage collector would run after every few searches.
+			ballast := make([]byte, 32<<20)
+			defer runtime.KeepAlive(ballast)
+		}
 		if err := (access.Server{Certificate: s.Certificate}).Serve(ctx, listener, proxy); err != nil {
 			fmt.Fprintln(out, err)
 		}
