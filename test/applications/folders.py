@@ -1,7 +1,8 @@
 """Writes a folder with any version of Chroma, and compares two servers with Chroma's client.
 
-    folders.py write FOLDER RECORDS
+    folders.py write FOLDER RECORDS [RECORDS_WITH_OTHER_MARKS]
     folders.py compare PORT PORT
+    folders.py search PORT PORT
 """
 
 import random
@@ -28,7 +29,7 @@ def vector(unit: bool = False) -> list[float]:
     return (values / (numpy.linalg.norm(values) if unit else 1)).tolist()
 
 
-def write(folder: str, records: int) -> None:
+def write(folder: str, records: int, with_other_marks: int = 20) -> None:
     client = chromadb.PersistentClient(folder, SETTINGS)
 
     def create(name: str, metadata: Any, count: int, unit: bool = False) -> Any:
@@ -48,9 +49,9 @@ def write(folder: str, records: int) -> None:
     for space in ["l2", "cosine", "ip"]:
         create("marked-" + space, {"hnsw:space": space, "hnsw:M": 32}, records).delete(ids=["5"])
     create("unit-ip", {"hnsw:space": "ip"}, 20, unit=True)
-    create("unmarked-cosine", {"hnsw:space": "cosine"}, 20).modify(metadata={"owner": "a"})
+    create("unmarked-cosine", {"hnsw:space": "cosine"}, with_other_marks).modify(metadata={"owner": "a"})
     # The client refuses this change, but the server does not. In 0.4, get_or_create_collection does the same.
-    client._modify(create("mismarked-l2", None, 20).id, new_metadata={"hnsw:space": "cosine"})
+    client._modify(create("mismarked-l2", None, with_other_marks).id, new_metadata={"hnsw:space": "cosine"})
     create("empty-ip", {"hnsw:space": "ip"}, 0)
     create("emptied-cosine", {"hnsw:space": "cosine"}, 2).delete(ids=["0", "1"])
 
@@ -78,9 +79,26 @@ def compare(ports: list[str]) -> None:
         numpy.testing.assert_allclose(old["distances"], new["distances"], rtol=1e-4, atol=1e-5, err_msg=name)
 
 
+def search(ports: list[str]) -> None:
+    """Compares two searches with few matches in each large collection. The second port is that of the proxy."""
+    headers = {"Authorization": "Bearer admin"}
+    server, proxy = (chromadb.HttpClient("127.0.0.1", int(port), headers=headers, settings=SETTINGS.copy()) for port in ports)
+    for name in ["marked-l2", "marked-cosine", "marked-ip", "unmarked-cosine", "mismarked-l2"]:
+        for where in [{"v": {"$lt": 5}}, {"v": {"$gte": 1990}}]:
+            queries = [vector() for _ in range(3)]
+            include = ["distances", "documents", "metadatas", "embeddings"]
+            want, got = (c.get_collection(name).query(queries, n_results=4, where=where, include=include) for c in (server, proxy))
+            for part in ["ids", "documents", "metadatas"]:
+                assert want[part] == got[part], (name, where, part)
+            for part in ["distances", "embeddings"]:
+                numpy.testing.assert_allclose(want[part], got[part], rtol=1e-4, atol=1e-5, err_msg=name)
+
+
 if __name__ == "__main__":
     random.seed(1)
     if sys.argv[1] == "write":
-        write(sys.argv[2], int(sys.argv[3]))
+        write(sys.argv[2], *map(int, sys.argv[3:]))
+    elif sys.argv[1] == "search":
+        search(sys.argv[2:])
     else:
         compare(sys.argv[2:])

@@ -4,17 +4,61 @@ package applications
 
 import (
 	"errors"
+	"io"
+	"net"
+	"net/http"
 	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
+	"strconv"
 	"testing"
+
+	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/internal/transfer"
 	"github.com/function-chroma/function-chroma/internal/transfer/archive"
 	"github.com/function-chroma/function-chroma/internal/transfer/chromaapi"
 	"github.com/function-chroma/function-chroma/test/support/server"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
+
+func oldPython(version string) string {
+	return filepath.Join(os.Getenv("OLD_PYTHONS"), version, "bin", "python")
+}
+
+func runFolders(t *testing.T, python string, arguments ...string) {
+	t.Helper()
+	if output, err := exec.CommandContext(t.Context(), python, append([]string{"folders.py"}, arguments...)...).CombinedOutput(); err != nil {
+		t.Fatalf("%s %v: %v: %s", python, arguments, err, output)
+	}
+}
+
+func TestExactSearchInFoldersOfEachVersion(t *testing.T) {
+	for _, version := range []string{"0.4.24", "0.5.23", "0.6.3", "1.0.21"} {
+		t.Run(version, func(t *testing.T) {
+			folder, s, metrics := t.TempDir(), newSite(t, false), server.FreeAddress(t)
+			runFolders(t, oldPython(version), "write", folder, "2000", "2000")
+			defer s.startPod(t, folder, "", "--address="+metrics)()
+			await(t, "the proxy", func() bool { return client.New("http://"+s.proxy).Heartbeat(t.Context()) == nil })
+			_, port, _ := net.SplitHostPort(s.proxy)
+			runFolders(t, os.Getenv("PYTHON"), "search", strconv.Itoa(s.port), port)
+
+			response, err := http.Get("http://" + metrics + "/metrics") //nolint:noctx // The test ends the agent.
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer response.Body.Close()
+			text, _ := io.ReadAll(response.Body)
+			got := regexp.MustCompile(`chroma_filtered_searches_total{.*`).FindAllString(string(text), -1)
+			want := []string{`chroma_filtered_searches_total{by="agent"} 10`, `chroma_filtered_searches_total{by="server"} 0`}
+			if diff := cmp.Diff(want, got); diff != "" {
+				t.Errorf("-want, +got:\n%s", diff)
+			}
+		})
+	}
+}
 
 func TestFoldersOfEachVersionKeepTheirAnswers(t *testing.T) {
 	for _, version := range []string{"0.4.24", "0.5.23", "0.6.3", "1.0.21"} {
@@ -25,12 +69,6 @@ func TestFoldersOfEachVersionKeepTheirAnswers(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			python := func(program string, arguments ...string) {
-				t.Helper()
-				if output, err := exec.CommandContext(t.Context(), program, arguments...).CombinedOutput(); err != nil {
-					t.Fatalf("%s %v: %v: %s", program, arguments, err, output)
-				}
-			}
 			serve := func(folder string) (api *chromaapi.Server, port string) {
 				running := server.Start(t, server.Require(t, "1.5.9"), server.Options{Volume: folder})
 				address, _ := url.Parse(running.URL)
@@ -38,13 +76,13 @@ func TestFoldersOfEachVersionKeepTheirAnswers(t *testing.T) {
 			}
 			folder, backup := t.TempDir(), t.TempDir()
 			// With more than 1,000 records, a collection has index files.
-			python(filepath.Join(os.Getenv("OLD_PYTHONS"), version, "bin", "python"), "folders.py", "write", folder, "1200")
+			runFolders(t, oldPython(version), "write", folder, "1200")
 			source, sourcePort := serve(folder)
 
 			copied, port := serve(t.TempDir())
 			_, err := transfer.Run(t.Context(), source, copied, transfer.Options{}, nil)
 			must(err)
-			python(os.Getenv("PYTHON"), "folders.py", "compare", sourcePort, port)
+			runFolders(t, os.Getenv("PYTHON"), "compare", sourcePort, port)
 
 			saved, err := archive.Save(t.Context(), source, backup, nil)
 			must(errors.Join(err, saved.Report.Err()))
@@ -53,7 +91,7 @@ func TestFoldersOfEachVersionKeepTheirAnswers(t *testing.T) {
 			restored, port := serve(t.TempDir())
 			report, err := opened.Restore(t.Context(), restored, transfer.Options{})
 			must(errors.Join(err, report.Err()))
-			python(os.Getenv("PYTHON"), "folders.py", "compare", sourcePort, port)
+			runFolders(t, os.Getenv("PYTHON"), "compare", sourcePort, port)
 		})
 	}
 }

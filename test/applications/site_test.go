@@ -80,7 +80,7 @@ func (s *site) startProxy(t *testing.T, volume string, chroma *server.Server, fl
 }
 
 // startPod prepares the volume, and starts the server and the proxy. The overlay is a part of the server's configuration.
-func (s *site) startPod(t *testing.T, volume, overlay string) (stop func()) {
+func (s *site) startPod(t *testing.T, volume, overlay string, forWatch ...string) (stop func()) {
 	t.Helper()
 	files := []string{"--termination-log=" + os.DevNull, "--relayed=" + filepath.Join(t.TempDir(), "relayed")}
 	prepare := append([]string{"prepare", "--folder=" + volume, "--pvc=1", "--keep-log", "--version=chroma=" + release}, files...)
@@ -92,7 +92,7 @@ func (s *site) startPod(t *testing.T, volume, overlay string) (stop func()) {
 	})
 	address, _ := url.Parse(chroma.URL)
 	s.port, _ = strconv.Atoi(address.Port())
-	stopProxy := s.startProxy(t, volume, chroma, append(files, "--backups=127.0.0.1:0")...)
+	stopProxy := s.startProxy(t, volume, chroma, slices.Concat(files, forWatch, []string{"--backups=127.0.0.1:0"})...)
 	return func() {
 		var proxy sync.WaitGroup
 		defer proxy.Wait()

@@ -38,7 +38,7 @@ func UserHash(spec *chroma.ChromaSpec, image string) string {
 		Image: image, NodeSelector: spec.NodeSelector, Tolerations: spec.Tolerations,
 		PriorityClassName: spec.PriorityClassName,
 		Telemetry:         spec.Telemetry, Affinity: affinityOf(spec), ServiceAccount: spec.ServiceAccountName,
-		PullSecrets: spec.ImagePullSecrets,
+		PullSecrets: spec.ImagePullSecrets, ExactSearch: spec.ExactSearch,
 	}
 	// The default is the same as not set.
 	if spec.ImagePullPolicy != corev1.PullIfNotPresent {
@@ -52,7 +52,6 @@ func UserHash(spec *chroma.ChromaSpec, image string) string {
 	}
 	if spec.Access != nil {
 		set.Tokens, set.LimitedTokens = spec.Access.TokensSecret.Name, spec.Access.LimitedTokensSecret
-		set.ExactSearch = spec.ExactSearch
 		if spec.Access.TLSSecret != nil {
 			set.Certificate = spec.Access.TLSSecret.Name
 		}
