@@ -239,6 +239,10 @@ record-release: $(BIN)/restic ## Record what COMMIT offers and stores, for the t
 chart-parity: $(BIN)/chart-render ## Compare distributed Chroma with its Helm chart: CHART=<checkout of Chroma> VERSION=93652ec.
 	go run ./test/chartparity -checkout '$(CHART)' -version '$(VERSION)' -render $(BIN)/chart-render
 
+.PHONY: distributed-images
+distributed-images: ## Look up all images of each version of distributed Chroma in their registry.
+	go run ./test/published
+
 .PHONY: vald-parity
 vald-parity: ## Compare the schema and the default template of ValdRelease with Vald: CHECKOUT=<checkout of Vald v1.8.0>.
 	VALD_CHECKOUT='$(abspath $(or $(CHECKOUT),$(error Set CHECKOUT to a checkout of Vald)))' $(TEST) -count=1 -run EqualsCheckout ./function/decider/vald/release ./function/decider/vald/config
@@ -283,7 +287,7 @@ e2e-ci: ## Run the cluster tests that CI runs.
 .PHONY: e2e-distributed
 e2e-distributed: $(CACHE)/applications/requirements.txt ## Run the real servers of distributed Chroma. E2E_DISTRIBUTED_IMAGES names their images.
 	$(if $(E2E_DISTRIBUTED_IMAGES),,$(error Set E2E_DISTRIBUTED_IMAGES to a registry or a folder with the images))
-	PYTHON=$(CACHE)/applications/bin/python $(MAKE) e2e RUN='^TestDistributed(Servers|Example|Backup|Disaster|Stores|Upgrade)'
+	PYTHON=$(CACHE)/applications/bin/python $(MAKE) e2e RUN='^TestDistributed(Servers|Example|Backup|Disaster|Stores|Upgrade|Move)'
 
 .PHONY: e2e-gitops
 e2e-gitops: ## Run the real Argo CD and Flux, and a Composition of your own. E2E_ARGOCD names a folder with Argo CD.
@@ -340,7 +344,7 @@ OLD_CHROMAS := $(foreach version,0.4.24 0.5.23 0.6.3 1.0.21,$(CACHE)/old/$(versi
 
 .PHONY: applications-test
 applications-test: $(CACHE)/applications/requirements.txt $(OLD_CHROMAS) $(RESTIC) ## Run applications, a browser and Chroma's own tests through the gateway, and test copies of old folders.
-	go build -o $(BIN)/agent ./agent
+	go build -tags everycollection -o $(BIN)/agent ./agent
 	AGENT=$(BIN)/agent PYTHON=$(CACHE)/applications/bin/python OLD_PYTHONS=$(CACHE)/old $(TEST) -tags tools -count=1 -v -timeout 60m $(if $(RUN),-run '$(RUN)') ./test/applications
 
 $(CACHE)/old/%/bin/chroma:

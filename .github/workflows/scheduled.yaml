@@ -101,6 +101,17 @@ jobs:
     steps:
     - run: test "$TESTS" = success
 
+  # Each image of each version of distributed Chroma must exist. This needs no AVX-512.
+  distributed-images:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+    - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      with: {persist-credentials: false}
+    - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+      with: {go-version: '1.26', check-latest: true}
+    - run: make distributed-images
+
   # The newest release of each product against our tables. The log ends with the rows that the tables lack.
   newest:
     runs-on: ubuntu-24.04

@@ -23,8 +23,9 @@ import (
 //
 //nolint:lll // A tag has one line.
 type Connector struct {
-	RetryTimeout time.Duration `default:"5m" help:"How long to wait for a server that does not answer." name:"patience"`
-	Backlog      int           `env:"COMPACTOR_BACKLOG" help:"Bytes of large records that may wait for the compactor in a collection."`
+	RetryTimeout    time.Duration `default:"5m" help:"How long to wait for a server that does not answer." name:"patience"`
+	Backlog         int           `env:"COMPACTOR_BACKLOG" help:"Bytes of large records that may wait for the compactor in a collection."`
+	CompactorMemory int64         `env:"COMPACTOR_MEMORY" help:"Memory limit of the compactors in bytes, for a warning."`
 }
 
 // Connect to a Chroma with the token and the certificate in its folders.
@@ -33,7 +34,7 @@ func (c Connector) Connect(to arguments.Chroma, config chromaapi.Config) (*chrom
 		return nil, errors.New("the URL of a server is missing")
 	}
 	config.URL, config.RetryTimeout, config.FirstContact = to.Server, c.RetryTimeout, c.RetryTimeout
-	config.Backlog = c.Backlog
+	config.Backlog, config.CompactorMemory = c.Backlog, c.CompactorMemory
 	config.Waiting = func(cause error) { fmt.Fprintf(os.Stderr, "waiting for %s: %v\n", to.Server, cause) }
 	if to.Tokens != "" {
 		files, err := access.ReadSecret(to.Tokens)
@@ -62,6 +63,11 @@ func (c Connector) Connect(to arguments.Chroma, config chromaapi.Config) (*chrom
 // LogProgress returns a function that writes the progress as lines.
 func LogProgress(out io.Writer) func(transfer.Progress) {
 	return transfer.ProgressLines(func(line string) { fmt.Fprintln(out, line) })
+}
+
+// LogWarning returns a function that writes a warning as a line.
+func LogWarning(out io.Writer) func(string) {
+	return func(text string) { fmt.Fprintln(out, "warning: "+text) }
 }
 
 // LogFailures names more failures and warnings than a termination message has room for.

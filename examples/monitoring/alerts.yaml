@@ -81,7 +81,9 @@ spec:
         - alert: ChromaOutOfMemory
           # The reason stays for an hour after a kill, unless the limit is raised, as it is with spec.maxMemory.
           expr: |
-            count by (namespace, chroma) (kube_chroma_status_condition{type="CapacityAvailable", status="False", reason="RecentlyKilled"})
+            count by (namespace, chroma) (
+              kube_chroma_status_condition{type="CapacityAvailable", status="False", reason=~"RecentlyKilled|ComponentKilled"}
+            )
           for: 2m
           labels: {severity: warning}
           annotations:
@@ -189,7 +191,7 @@ spec:
           for: 10m
           labels: {severity: warning}
           annotations:
-            summary: "Chroma {{ $labels.namespace }}/{{ $labels.chroma }} does not index some collections"
+            summary: "Chroma {{ $labels.namespace }}/{{ $labels.chroma }} indexes some collections too slowly, or not at all"
             description: "See the fix: kubectl chroma status {{ $labels.chroma }} -n {{ $labels.namespace }}"
             runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromaindexingstalled
         - alert: ChromaGarbageNotCollected

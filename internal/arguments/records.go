@@ -23,6 +23,9 @@ const (
 // It is no flag, which an older agent would refuse.
 const VariableBacklog = "COMPACTOR_BACKLOG"
 
+// VariableCompactorMemory has the memory limit of the compactors in bytes. It is no flag, for the same reason.
+const VariableCompactorMemory = "COMPACTOR_MEMORY"
+
 // VariableOrigins has the origins that the server allows in browsers, with spaces between them. With them, a gateway can answer a page
 // before it has reached the server. It is no flag, which an older agent would refuse.
 const VariableOrigins = "CORS_ALLOW_ORIGINS"

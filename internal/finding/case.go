@@ -54,6 +54,13 @@ const (
 	SpreadOverLostNode Case = "spread-over-lost-node"
 )
 
+// Cases of the compactors of distributed Chroma.
+const (
+	KilledCompactor Case = "killed-compactor"
+	LowCPULimit     Case = "low-cpu-limit"
+	LowCPURequest   Case = "low-cpu-request"
+)
+
 // Set whether a case holds. Finding.With keeps this value.
 func (f Facts) Set(c Case, holds bool) {
 	f[string(c)] = strconv.FormatBool(holds)

@@ -2,6 +2,15 @@ package finding
 
 import chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 
+func patchResources(purpose, component, resources string) Fix {
+	return patch(purpose, `{"distributed":{"`+component+`":{"resources":`+resources+`}}}`)
+}
+
+func raiseComponentMemory() Fix {
+	return patchResources("To raise the memory limit, which restarts this component",
+		"<component>", `{"limits":{"memory":"<component-memory>"}}`)
+}
+
 // Distributed is the part of the table for the components of Chroma's own chart.
 func Distributed() []Entry {
 	setVersion := func(purpose, version string) Fix {
@@ -12,6 +21,13 @@ func Distributed() []Entry {
 	}
 	editSecret := do("To correct the Secret", "kubectl edit secret <secret> -n <namespace>")
 	checkNetwork := advise("Check the host, the port and the network policies.")
+	moreMemory := advise("A compactor ran out of memory.").then(raiseComponentMemory()).when(KilledCompactor)
+	moreCPULimit := patchResources("The CPU limit of the compactors is <cpu>. To raise it, which restarts them",
+		"compactionService", `{"limits":{"cpu":"2"}}`).when(LowCPULimit).
+		inGeneral("To raise a low CPU limit of the compactors, which restarts them")
+	moreCPURequest := patchResources("The compactors request <cpu> of CPU, which is little on a busy Node. "+
+		"To request a core, if their Nodes have one free", "compactionService", `{"requests":{"cpu":"1"}}`).when(LowCPURequest).
+		inGeneral("To let the compactors request a core, if their Nodes are busy and have one free")
 	return append([]Entry{
 		good(ComponentsReady, on(ServerReady), "All components are ready.",
 			do("If a Job still migrates Postgres to another version, you can stop it", "kubectl delete job <job> -n <namespace>")),
@@ -122,6 +138,9 @@ func Distributed() []Entry {
 		problem(TLSFailed, on(PostgresReady, ObjectStorageReady), "The TLS connection to <service> failed.",
 			advise("Check postgres.sslMode or the endpoint's scheme, and the certificate of the server.")).
 			inGeneral("The TLS connection to Postgres or the bucket failed."),
+		problem(StoreUnsupported, on(ObjectStorageReady), "<service> is in a store that distributed Chroma does not support.",
+			advise("Set spec.distributed.objectStorage.s3 to a bucket in another store, which has conditional writes.")).
+			inGeneral("The bucket is in a store that distributed Chroma does not support."),
 		problem(BucketNotFound, on(ObjectStorageReady), "<service> does not exist.",
 			advise("Create the bucket, or correct its name and region. Chroma and the function do not create it.")).
 			inGeneral("The bucket does not exist."),
@@ -169,16 +188,24 @@ func Distributed() []Entry {
 		problem(IndexingStalled, on(Indexing), "Indexing stands still, at least for these collections: <collections>. The compactors keep trying.",
 			advise("Without a profile, unindexed records of more than 32 KB on average cause this, and reads fail too.").
 				then(patch("The profile Production fixes that, and restarts all components", `{"distributed":{"profile":"Production"}}`)).when(NoProfile),
-			advise("If a compactor is killed for memory, raise spec.distributed.compactionService.resources.limits.memory.").
-				then(do("To see the compactors", "kubectl get pods -l app=compaction-service -n <namespace>")),
-			advise("After a large import, a compactor with little CPU can need more than ten minutes for one compaction. "+
-				"If it is busy, raise spec.distributed.compactionService.resources.limits.cpu."),
+			moreMemory, moreCPULimit, moreCPURequest,
 			do("To see the backlogs", "kubectl chroma status <name> -n <namespace>"),
 			do("To find the cause", "kubectl logs -l app=compaction-service --prefix --tail=200 -n <namespace>"),
 			advise("If the log has \"Block must be non empty after split\", a record is too large. Delete that record. "+
 				"If a Pod of the log was lost, write any record to the collection.")).
 			inGeneral("Indexing stands still, at least for some collections. The compactors keep trying.").
 			because("Each query reads the whole backlog. At 100,000 records in the backlog, Chroma refuses all writes to the collection."),
+		problem(BacklogLarge, on(Indexing), "Clients write faster than the compactors index, so reads are slow and can time out. "+
+			"These writes wait: <backlogs>.",
+			moreMemory, moreCPULimit, moreCPURequest,
+			advise("Slow down the import, or pause it. The backlog then shrinks by itself.")).
+			inGeneral("Clients write faster than the compactors index, so reads are slow and can time out.").
+			because("Each read of a collection reads its whole backlog. The warning begins at 25,000 writes. " +
+				"At 100,000, Chroma refuses all writes to the collection."),
+		problem(ComponentKilled, on(CapacityAvailable),
+			"Pod <pod> ran out of memory with a limit of <limit>, and was killed at <time>.", raiseComponentMemory()).
+			inGeneral("A component of distributed Chroma ran out of memory, and was killed.").
+			because("The warning ends after an hour, or with a new Pod."),
 		problem(IndexingAbandoned, on(Indexing), "Indexing stands still, at least for these collections: <collections>. The compactors are from an earlier release, and have given up.",
 			do("To restart the components with compactors that keep trying", "kubectl chroma restart <name> -n <namespace>")).
 			inGeneral("Indexing stands still, at least for some collections. The compactors are from an earlier release, and have given up.").

@@ -109,6 +109,7 @@ func SingleNode() []Entry {
 		problem(ContainerError, on(ServerReady), "The container of Pod <pod> cannot be created.", describe, goBack),
 		problem(OOMKilled, on(ServerReady), "The server in Pod <pod> used more memory than its limit.",
 			patch("To raise the memory limit", `{"resources":{"limits":{"memory":"<more-memory>"}}}`),
+			raiseComponentMemory(),
 			editSpec("To choose another limit")),
 		problem(SegmentationFault, on(ServerReady), "The server in Pod <pod> crashed with a segmentation fault (exit code 139).", lastLog, goBack),
 		problem(IllegalInstruction, on(ServerReady), "The server in Pod <pod> needs a CPU instruction that its node does not have (exit code 132).",

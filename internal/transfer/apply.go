@@ -28,6 +28,7 @@ func (t *task) apply(ctx context.Context, from Source, to Target) (err error) {
 		return fmt.Errorf("cannot prepare the collection in the target: %s", err.Error()) // See ofTarget.
 	}
 	defer closeAfter(ctx, w.to, &err)
+	t.indexer, _ = w.to.(Indexer)
 	total := len(t.pending)
 	if t.targetEmpty {
 		total, t.ledger = t.report().Records, newLedger()

@@ -36,6 +36,7 @@ func (t *task) compare(ctx context.Context, from Source, to Target) (err error) 
 			return ofTarget(err)
 		}
 		defer closeAfter(ctx, target, &err)
+		t.indexer, _ = target.(Indexer)
 		if err := target.IDs(ctx, func(ids []string) error { book.set(surplus, ids...); return nil }); err != nil {
 			return fmt.Errorf("cannot list the records of the target: %w", err)
 		}
@@ -81,8 +82,20 @@ func (t *task) admit(ctx context.Context, from Source, to Target) (err error) {
 		return fmt.Errorf("cannot ask the target: %w", err)
 	}
 	t.found.Refusal, t.found.Changes = t.admission.Refusal, t.admission.Changes
+	t.warnOfSize()
 	t.found.OtherMetadata = t.existing != nil && !SameMetadata(t.existing.Metadata, t.source.Metadata)
 	return nil
+}
+
+func (t *task) warnOfSize() {
+	if t.admission.TooSmall == nil {
+		return
+	}
+	if warning := t.admission.TooSmall(t.found.Records); warning != "" {
+		if t.found.Warnings = append(t.found.Warnings, warning); t.options.Warn != nil && !t.options.DryRun {
+			t.options.Warn(fmt.Sprintf("%q: %s", t.source.Short(), warning))
+		}
+	}
 }
 
 // compareRecords gives each ID of the source a state.

@@ -187,6 +187,18 @@ func (p *Plan) createDatabases(ctx context.Context) (failure error) {
 	return failure
 }
 
+// readBacklogs at the end, because the target goes on indexing while other collections are copied.
+func (p *Plan) readBacklogs(ctx context.Context) {
+	for _, t := range p.tasks {
+		if t.indexer == nil || t.stopped() {
+			continue
+		}
+		if writes, known := t.indexer.Backlog(ctx); known {
+			t.found.Backlog = &writes
+		}
+	}
+}
+
 // Report returns what is known so far.
 func (p *Plan) Report() Report {
 	report := Report{

@@ -47,6 +47,8 @@ type CollectionReport struct {
 	Searches SearchResult `json:"searches,omitempty"`
 	// SourceChanged says that clients have added or deleted records meanwhile. An update is not noticed.
 	SourceChanged bool `json:"sourceChanged,omitempty"`
+	// Backlog counts the writes that the target has not indexed. Nil: it indexes at once, or has not told.
+	Backlog *int `json:"backlog,omitempty"`
 	// Refusal says why the target cannot hold the collection.
 	Refusal string `json:"refusal,omitempty"`
 	// Suspect says why the source may be damaged. The target then only gets the records that it lacks.

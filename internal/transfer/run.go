@@ -32,6 +32,8 @@ type Options struct {
 	DryRun bool
 	// Progress can be nil. It is called by one goroutine at a time.
 	Progress func(Progress)
+	// Warn can be nil. It gets the warnings that cannot wait for the report, before the first write.
+	Warn func(text string)
 }
 
 // OptionsOf returns the options for the flags of a command.
@@ -60,6 +62,9 @@ func Run(ctx context.Context, from Source, to Target, options Options, confirm C
 	case err != nil:
 		return Report{}, exit.With(exit.Error, err)
 	}
+	if options.DryRun {
+		plan.readBacklogs(ctx)
+	}
 	report := plan.Report()
 	if options.DryRun || report.Refused() {
 		return report, report.Err()
@@ -69,7 +74,9 @@ func Run(ctx context.Context, from Source, to Target, options Options, confirm C
 			return report, err
 		}
 	}
-	if report, err = plan.Apply(ctx); ctx.Err() != nil {
+	_, err = plan.Apply(ctx)
+	plan.readBacklogs(ctx)
+	if report = plan.Report(); ctx.Err() != nil {
 		err = errors.New("interrupted. Run the same command again to continue: it writes only what still differs")
 	}
 	return report, cmp.Or(exit.With(exit.Error, err), report.Err())

@@ -57,6 +57,12 @@ type VectorChecker interface {
 	LostVectors(ctx context.Context, records []Record) ([]string, error)
 }
 
+// An Indexer is a Reader whose system indexes writes later, and reads more slowly until then.
+type Indexer interface {
+	// Backlog counts the writes that are not indexed. It also works after Close.
+	Backlog(ctx context.Context) (writes int, known bool)
+}
+
 // A Target is a Source that accepts writes.
 type Target interface {
 	Source
@@ -76,6 +82,8 @@ type Admission struct {
 	Changes []string
 	// Warnings are sentences about answers that may differ in the target.
 	Warnings []string
+	// TooSmall says why the target may fail with this many records. Empty: there is no sign of that. It can be nil.
+	TooSmall func(records int) string
 	// Survey finds more warnings in the records. If it is not nil, all records are read before the first write.
 	Survey Survey
 	// CannotHold says what the target cannot hold of a record, like "a sparse vector". If it is not nil, all records are

@@ -27,6 +27,9 @@ type task struct {
 	// pending has the IDs to write, in the order of the source. surplus has those to delete.
 	pending, surplus []string
 
+	// indexer is nil unless the collection in the target is one.
+	indexer Indexer
+
 	sourceReads, targetReads, writes batchSize
 	progress                         meter
 	failuresInRow                    atomic.Int64

@@ -15,8 +15,6 @@ import (
 	"strconv"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
-
 	"github.com/function-chroma/function-chroma/internal/transfer"
 	"github.com/function-chroma/function-chroma/internal/transfer/archive"
 	"github.com/function-chroma/function-chroma/internal/transfer/chromaapi"
@@ -44,20 +42,27 @@ func TestExactSearchInFoldersOfEachVersion(t *testing.T) {
 			await(t, "the proxy", func() bool { return client.New("http://"+s.proxy).Heartbeat(t.Context()) == nil })
 			_, port, _ := net.SplitHostPort(s.proxy)
 			runFolders(t, os.Getenv("PYTHON"), "search", strconv.Itoa(s.port), port)
-
-			response, err := http.Get("http://" + metrics + "/metrics") //nolint:noctx // The test ends the agent.
-			if err != nil {
-				t.Fatal(err)
-			}
-			defer response.Body.Close()
-			text, _ := io.ReadAll(response.Body)
-			got := regexp.MustCompile(`chroma_filtered_searches_total{.*`).FindAllString(string(text), -1)
-			want := []string{`chroma_filtered_searches_total{by="agent"} 10`, `chroma_filtered_searches_total{by="server"} 0`}
-			if diff := cmp.Diff(want, got); diff != "" {
-				t.Errorf("-want, +got:\n%s", diff)
+			if agent, server := filteredSearches(t, metrics); agent != 10 || server != 0 {
+				t.Errorf("want 10 answers from the agent, got %d, and %d from the server", agent, server)
 			}
 		})
 	}
+}
+
+// filteredSearches counts who has answered them.
+func filteredSearches(t *testing.T, metrics string) (agent, server int) {
+	t.Helper()
+	response, err := http.Get("http://" + metrics + "/metrics") //nolint:noctx // The test ends the agent.
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer response.Body.Close()
+	text, _ := io.ReadAll(response.Body)
+	of := func(who string) int {
+		count, _ := strconv.Atoi(string(regexp.MustCompile(`searches_total{by="` + who + `"} (\d+)`).FindSubmatch(text)[1]))
+		return count
+	}
+	return of("agent"), of("server")
 }
 
 func TestFoldersOfEachVersionKeepTheirAnswers(t *testing.T) {

@@ -33,7 +33,8 @@ func TestChromasOwnTestsPass(t *testing.T) {
 	}).URL)
 	s, volume := newSite(t, false), t.TempDir()
 	s.startPod(t, volume, overlay)() // The agent changes the settings of a database only after the server has created it.
-	s.startPod(t, volume, overlay)
+	metrics := server.FreeAddress(t)
+	s.startPod(t, volume, overlay, "--address="+metrics)
 	front := s.startGateway(t)
 
 	var alone, protected map[string]string
@@ -45,6 +46,10 @@ func TestChromasOwnTestsPass(t *testing.T) {
 		})
 	})
 	runs.Wait()
+	byAgent, byServer := filteredSearches(t, metrics)
+	if t.Logf("searches with a filter: %d by the agent, %d by the server", byAgent, byServer); byAgent <= byServer {
+		t.Error("the agent has answered too few searches")
+	}
 
 	maps.DeleteFunc(alone, func(_, result string) bool { return result != passed })
 	for _, file := range files {

@@ -227,7 +227,8 @@ var notAboutData = reasons{
 	finding.DataChange, finding.RequestAboveLimit, finding.InvalidCA, finding.SecretNotFound, finding.KeyMissing, finding.InvalidCredentials,
 	finding.Unreachable, finding.Timeout, finding.AuthenticationFailed, finding.DatabaseNotFound, finding.DatabaseNotEmpty, finding.TLSFailed,
 	finding.BucketNotFound, finding.AccessDenied, finding.VirtualHostNotResolvable, finding.HostNotAllowed, finding.ResetEnabled,
-	finding.SingleNodeFields, finding.IndexingStalled, finding.IndexingAbandoned, finding.GarbageCollectionStalled, finding.DeveloperSettings,
+	finding.SingleNodeFields, finding.IndexingStalled, finding.IndexingAbandoned,
+	finding.BacklogLarge, finding.ComponentKilled, finding.StoreUnsupported, finding.GarbageCollectionStalled, finding.DeveloperSettings,
 	finding.SettingsOutdated, finding.DependsOnOneNode,
 	// The deployment of Vald, and held changes, which leave the vectors unchanged.
 	finding.Pending, finding.Failed, finding.ReleaseFailed, finding.HelmOperatorForbidden, finding.NoHelmOperator, finding.SwitchUnconfirmed,

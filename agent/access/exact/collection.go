@@ -19,10 +19,10 @@ type Collection struct {
 // Vectors tells visit the present vectors of some records, whose IDs are a list in JSON. It may leave out any of them.
 type Vectors func(ctx context.Context, ids string, visit func(position int, vector []float32))
 
-// Chroma's search visits almost all records if few match, and fifty visits take longer than reading one vector. Below
-// fewestRecords, it takes less time than one more request. From mostMatches on, it finds its results early.
+// Chroma's search visits almost all records if few match. Comparing one match costs about as much as 50 such visits.
+// From mostMatches on, Chroma finds its results early.
 const (
-	visitsPerMatch, fewestRecords, mostMatches = 50, 1000, 1200
+	visitsPerMatch, mostMatches = 50, 1200
 	// EnoughRecords allow the most matches.
 	EnoughRecords = fewestRecords + visitsPerMatch*mostMatches
 )

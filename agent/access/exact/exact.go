@@ -148,7 +148,7 @@ func (s *search) answer(sent request, collection string) (*http.Response, error)
 	if !valid || hasManyIDs || distances > mostDistances || !s.take(12*int64(distances)) {
 		return nil, errDoubt
 	}
-	// With the length of the search, the request meets the same limit of the server.
+	// The get is padded to the length of the search, so that Chroma's limit for a body applies equally.
 	ofMatches := q.getOfMatches(in.fewMatches() + 1)
 	matches, err := s.get(ofMatches + strings.Repeat(" ", max(0, len(sent.text)-len(ofMatches))))
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"path"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -64,6 +65,25 @@ func TestLastGetDecidesWhoAnswers(t *testing.T) {
 				t.Error("the search has not released its memory")
 			}
 		})
+	}
+}
+
+func TestHugeRequestsTakeLittleMemory(t *testing.T) {
+	const vector = `{"query_embeddings":[[0,0]],`
+	zeros := "[" + strings.Repeat("0,", 500_000) + "0]"
+	for name, text := range map[string]string{
+		"Deep":    vector + `"where":` + strings.Repeat("[", 500_000) + strings.Repeat("]", 500_000) + "}",
+		"IDs":     vector + `"ids":` + zeros + "}",
+		"Include": vector + `"ids":["a"],"include":` + zeros + "}",
+	} {
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		q, _ := split(text).parse(2)
+		q.distinctIDs()
+		runtime.ReadMemStats(&after)
+		if taken := after.TotalAlloc - before.TotalAlloc + max(after.StackSys, before.StackSys) - before.StackSys; taken > 4<<20 {
+			t.Errorf("%s takes %d bytes", name, taken)
+		}
 	}
 }
 

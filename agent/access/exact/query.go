@@ -32,6 +32,9 @@ var columns = []string{columnEmbeddings, columnDocuments, columnURIs, columnMeta
 // Chroma returns usualResults without n_results. It may refuse more than mostResults.
 const usualResults, mostResults = 10, 10_000
 
+// mostBrackets limit the depth of a request, because checking it takes stack for each level.
+const mostBrackets = 5000
+
 // fieldsOf an object, as JSON. They are not valid if the object has a field twice, or one that is not known.
 func fieldsOf(object string, known ...string) (fields map[string]string, valid bool) {
 	parsed := gjson.Parse(object)
@@ -76,7 +79,7 @@ func (q query) hasConditions() bool { return q.where != "" || q.whereDocument !=
 
 // parse a request for vectors with a dimension. It is not valid unless Chroma would certainly accept all but its filter.
 func (r request) parse(dimension int) (q query, valid bool) {
-	if !r.isKnown || !gjson.Valid(r.text) {
+	if !r.isKnown || strings.Count(r.text, "[")+strings.Count(r.text, "{") > mostBrackets || !gjson.Valid(r.text) {
 		return q, false
 	}
 	q = r.filter()
@@ -97,21 +100,24 @@ func (r request) parse(dimension int) (q query, valid bool) {
 
 func parseInclude(text string) (include []string, valid bool) {
 	list := gjson.Parse(text)
-	for _, column := range list.Array() {
+	valid = list.IsArray()
+	list.ForEach(func(_, column gjson.Result) bool {
 		include = append(include, column.Str)
-	}
-	isUnknown := func(column string) bool { return !slices.Contains(columns, column) }
-	return include, list.IsArray() && !slices.ContainsFunc(include, isUnknown)
+		valid = valid && slices.Contains(columns, column.Str) && len(include) <= len(columns)
+		return valid
+	})
+	return include, valid
 }
 
 func (q query) includes(column string) bool { return slices.Contains(q.include, column) }
 
-// distinctIDs is the number of the IDs in the filter.
+// distinctIDs counts the IDs in the filter, until they are too many for an exact search.
 func (q query) distinctIDs() int {
 	seen := map[string]bool{}
-	for _, id := range gjson.Parse(q.ids).Array() {
+	gjson.Parse(q.ids).ForEach(func(_, id gjson.Result) bool {
 		seen[id.Str] = true
-	}
+		return len(seen) <= mostMatches
+	})
 	return len(seen)
 }
 

@@ -79,7 +79,7 @@ func (c Copy) transfer(
 		return transfer.Report{}, err
 	}
 	options.OnlyMissing, options.Delete, options.DryRun = c.OnlyMissing, c.Delete, c.DryRun
-	options.Confirmed, options.Progress = c.Yes, records.LogProgress(out)
+	options.Confirmed, options.Progress, options.Warn = c.Yes, records.LogProgress(out), records.LogWarning(out)
 	options.Suspicion = transfer.Suspicion{Cause: c.Suspect, Collections: c.SuspectCollections}
 	return transfer.Run(ctx, from, to, options, func(_ transfer.Report, losses transfer.Losses) error {
 		return exit.Errorf(exit.Usage, "nothing was written. The copy needs --yes to overwrite %s and the "+

@@ -156,7 +156,7 @@ func (i Import) apply(
 		return transfer.Report{}, err
 	}
 	options.OnlyMissing, options.Confirmed, options.DryRun = i.OnlyMissing, i.Overwrite, i.Plan
-	options.Progress = i.logRecords(out)
+	options.Progress, options.Warn = i.logRecords(out), records.LogWarning(out)
 	restore := from.Restore
 	// Older plugins pass no --into. They promise that the chosen collections have nothing but the backup.
 	if i.OnlyMissing || i.Overwrite || !options.Selection.All() && i.Into != "" {

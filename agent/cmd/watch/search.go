@@ -49,7 +49,9 @@ func (v *searchedVolume) describe(ctx context.Context, id string) (described exa
 	if s, err := state.Read(v.folder); err != nil || !s.Record.Running().Known() || s.IsDamaged() {
 		return described
 	}
-	v.read(ctx, func(db sqlite.Reader) error {
+	own := &searchedVolume{folder: v.folder} // Searches must not wait for the count.
+	defer own.close()
+	own.read(ctx, func(db sqlite.Reader) error {
 		c, records, found := chromadb.Searched(ctx, db, id, exact.EnoughRecords)
 		if found {
 			described = exact.Collection{

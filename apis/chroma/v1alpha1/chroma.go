@@ -199,7 +199,7 @@ type ChromaSpec struct {
 	Access *Access `json:"access,omitempty"`
 
 	// ExactSearch lets the agent answer a search whose filter has few matches, like the chunks of one file. That is much
-	// faster in a large collection, and misses no neighbor. It needs access. A change restarts the server.
+	// faster in a large collection, and such an answer misses no neighbor. It needs access. A change restarts the server.
 	// +optional
 	ExactSearch bool `json:"exactSearch,omitempty"`
 

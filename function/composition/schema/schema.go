@@ -30,7 +30,9 @@ func Fit(request reconcile.Request, result reconcile.Result) (reconcile.Result, 
 	result.Status = status // Encoded once.
 	before := protocol.ConditionOf(request.XR, string(finding.DefinitionCurrent))
 	older := before.Type != "" && before.Reason != string(finding.StatusDeclared)
-	if !older && !needsSchema(request, result) {
+	// The result differs between the calls of a reconciliation. A question that came and went would cost a call each time.
+	hasAsked := request.Schema != nil && request.Required[askDefinition].Answered
+	if !older && !hasAsked && !needsSchema(request, result) {
 		return result, nil
 	}
 	requirements := map[string]reconcile.Requirement{askDefinition: definitionOf(request.XR)}

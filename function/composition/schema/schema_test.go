@@ -227,3 +227,12 @@ func TestListIsLeftOutOfMap(t *testing.T) {
 		t.Errorf("-want, +got:\n%s", diff)
 	}
 }
+
+func TestQuestionStaysDuringReconciliation(t *testing.T) {
+	request := reconcile.Request{
+		XR: &unstructured.Unstructured{}, Schema: object(nil), Required: map[string]reconcile.Found{askDefinition: {Answered: true}},
+	}
+	if got, err := Fit(request, reconcile.Result{}); err != nil || !got.AskSchema {
+		t.Errorf("want the question again, got %+v: %v", got, err)
+	}
+}

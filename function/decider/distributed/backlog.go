@@ -17,17 +17,34 @@ func Backlog(spec v1alpha1.ChromaSpec) int {
 	if spec.Distributed == nil || spec.Distributed.Profile == "" {
 		return 0
 	}
-	// The components still run while the function refuses the spec, and a plugin can be older than their version.
-	version, _ := Version(spec.Distributed.Version)
-	values, _ := chart.Derive("", "", *spec.Distributed, version)
-	return cmp.Or(backlogOf(values), defaultBacklog)
+	return cmp.Or(backlogOf(valuesOf(*spec.Distributed)), defaultBacklog)
+}
+
+// CompactorMemory returns the limit of the compactors in bytes. Zero: there are none, or it is unknown.
+func CompactorMemory(spec v1alpha1.ChromaSpec) int64 {
+	if spec.Distributed == nil {
+		return 0
+	}
+	return memoryOf(valuesOf(*spec.Distributed), chart.CompactionService)
+}
+
+// valuesOf a spec can be empty. The components still run while the function refuses the spec, and a plugin can be older
+// than their version.
+func valuesOf(spec v1alpha1.Distributed) chart.Values {
+	version, _ := Version(spec.Version)
+	values, _ := chart.Derive("", "", spec, version)
+	return values
+}
+
+func memoryOf(values chart.Values, component string) int64 {
+	return new(values.Components[component].Limits).Memory().Value()
 }
 
 func backlogOf(values chart.Values) int {
 	if values.Production == nil {
 		return 0
 	}
-	memory := func(component string) int64 { return new(values.Components[component].Limits).Memory().Value() }
+	memory := func(component string) int64 { return memoryOf(values, component) }
 	return int(profile.Backlog(memory(chart.CompactionService), memory(chart.QueryService), memory(chart.LogService)))
 }
 

@@ -50,6 +50,7 @@ func (s system) serverForBackups() backup.Server {
 			Chroma: s.endpoint(), Access: s.servedAccess(),
 			Postgres: s.values.Postgres.URL(), PostgresSecret: s.values.Postgres.Secret,
 			PostgresCA: s.values.Postgres.CASecret, Backlog: backlogOf(s.values),
+			CompactorMemory: memoryOf(s.values, chart.CompactionService),
 		}
 	}
 	return server

@@ -2,12 +2,14 @@
 //
 // Each file has one question. world.go: which objects exist? plan.go: which objects does the spec need? names.go: who owns the
 // names? data.go: does the spec have the database and the bucket with the data? history.go and migration.go: which versions migrated
-// the database? course.go: which tiers can start? health.go: do requests work, and is the data indexed? repair.go: which component needs a
+// the database? course.go: which tiers can start? health.go: do requests work, and is the data indexed? capacity.go: what does a component lack?
+// repair.go: which component needs a
 // restart? resources.go: apply, keep or delete each object? frontdoor.go: how do clients reach the frontends? backups.go: what does a
 // backup read? restore.go: where does a restore write?
 package distributed
 
 import (
+	"slices"
 	"time"
 
 	"github.com/function-chroma/function-chroma/function/decider/distributed/chart"
@@ -65,10 +67,10 @@ func Decide(request reconcile.Request, checks Checks) (reconcile.Result, error) 
 	backups, attempts := s.decideBackups(restored)
 	server = finding.First(s.door.policyFinding(s.writes, door.Resources), server)
 	blocked := finding.First(course.blocked, refused, finding.New(finding.NotBlocked, nil))
-	ofCatalog := s.health.catalogConditions(s.facts(), repairs[chart.GarbageCollector])
+	ofCatalog := s.health.catalogConditions(s.facts(), s.compactorFacts(), repairs[chart.GarbageCollector])
 	merged := feature.Merge(feature.Result{
 		Resources: resources, Questions: s.requirements(), TTL: s.ttl(course, server, repairs),
-		Conditions: append(s.conditions(server, blocked, repairedFinding(repairs)), ofCatalog...),
+		Conditions: slices.Concat(s.conditions(server, blocked, repairedFinding(repairs)), s.capacityConditions(), ofCatalog),
 	}, ofRestore, door, backups)
 	writes, err := s.writes.Plan(restored.CloseServices(merged.Resources, ServiceRole))
 	if err != nil {

@@ -48,7 +48,7 @@ func (c *cluster) converge() (restarted []string) {
 func TestWhatChangesRestart(t *testing.T) {
 	skip.Below(t, level.Merge)
 	all := []string{
-		chart.SysDB, chart.LogService, chart.QueryService, chart.CompactionService, chart.GarbageCollector, chart.WorkQueue, chart.FnConsumer,
+		chart.SysDB, chart.LogService, chart.WorkQueue, chart.QueryService, chart.CompactionService, chart.GarbageCollector, chart.FnConsumer,
 		chart.Frontend,
 	}
 	frontend := []string{chart.Frontend}

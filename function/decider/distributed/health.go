@@ -13,6 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/shared/protocol"
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/internal/words"
 )
 
 // A Catalog is what the table of collections in Postgres shows. The function can miss an outage, so it looks for the
@@ -20,6 +21,8 @@ import (
 type Catalog struct {
 	// Stalled are a few collections whose backlog stands still, or whose compaction keeps failing.
 	Stalled []v1alpha1.CollectionReference
+	// Backlogs are a few large ones, the largest first.
+	Backlogs []CollectionBacklog
 	// HasGarbage says that a collection has old versions which the garbage collector should have deleted.
 	HasGarbage bool
 	// Outdated are the IDs of a few collections whose log in the bucket is further than Postgres knows.
@@ -30,6 +33,13 @@ type Catalog struct {
 	Compared bool
 	// BacklogsUnread says that the logs in the bucket could not be read. Stalled then has only failing compactions.
 	BacklogsUnread bool
+}
+
+// A CollectionBacklog counts the writes to a collection that are not indexed.
+type CollectionBacklog struct {
+	v1alpha1.CollectionReference
+
+	Writes int64
 }
 
 // A health says what the checks of Postgres and the bucket mean for the components that run.
@@ -164,7 +174,7 @@ func (h health) comparedCollections() (outdated, lost []string) {
 }
 
 // catalogConditions say whether indexing and garbage collection work. Without a catalog, a known failure stays.
-func (h health) catalogConditions(facts finding.Facts, collector repair) (out []reconcile.Condition) {
+func (h health) catalogConditions(facts, ofCompactors finding.Facts, collector repair) (out []reconcile.Condition) {
 	add := func(kind finding.ConditionType, found finding.Finding) {
 		status := protocol.Status(found.Level() == finding.Good)
 		if found.Reason == finding.CheckDisabled || found.Level() == finding.Waiting {
@@ -175,13 +185,16 @@ func (h health) catalogConditions(facts finding.Facts, collector repair) (out []
 	switch {
 	case h.catalog != nil:
 		indexing := indexingFinding(h.stalledCollections(), h.workloads[chart.CompactionService])
+		if indexing.Reason == finding.IndexingWorks && len(h.catalog.Backlogs) > 0 {
+			indexing = backlogFinding(h.catalog.Backlogs)
+		}
 		if h.catalog.BacklogsUnread && indexing.Reason == finding.IndexingWorks {
 			indexing = finding.New(finding.CatalogUnread, nil)
 		}
 		if !h.hasProfile {
 			indexing = indexing.In(finding.NoProfile)
 		}
-		add(finding.Indexing, indexing)
+		add(finding.Indexing, indexing.With(ofCompactors))
 		add(finding.GarbageCollected, garbageFinding(h.catalog.HasGarbage, collector.failed(h.now)))
 	case h.disabled && h.condition(finding.Indexing).Type != "":
 		add(finding.Indexing, finding.New(finding.CheckDisabled, nil))
@@ -196,11 +209,7 @@ func (h health) catalogConditions(facts finding.Facts, collector repair) (out []
 func indexingFinding(stalled []v1alpha1.CollectionReference, compactor workload) finding.Finding {
 	ids := make([]string, 0, len(stalled))
 	for _, collection := range stalled {
-		if collection.Name == "" {
-			ids = append(ids, collection.ID)
-		} else {
-			ids = append(ids, collection.Name+" ("+collection.ID+")")
-		}
+		ids = append(ids, nameOf(collection))
 	}
 	facts := finding.Facts{"collections": strings.Join(ids, ", ")}
 	switch {
@@ -210,6 +219,23 @@ func indexingFinding(stalled []v1alpha1.CollectionReference, compactor workload)
 		return finding.New(finding.IndexingAbandoned, facts)
 	}
 	return finding.New(finding.IndexingStalled, facts)
+}
+
+func nameOf(collection v1alpha1.CollectionReference) string {
+	if collection.Name == "" {
+		return collection.ID
+	}
+	return collection.Name + " (" + collection.ID + ")"
+}
+
+// backlogFinding rounds, so that the condition does not change with each write.
+func backlogFinding(backlogs []CollectionBacklog) finding.Finding {
+	const step = 5000
+	texts := make([]string, 0, len(backlogs))
+	for _, one := range backlogs {
+		texts = append(texts, "at least "+words.Number(one.Writes/step*step)+" in "+nameOf(one.CollectionReference))
+	}
+	return finding.New(finding.BacklogLarge, finding.Facts{"backlogs": strings.Join(texts, ", ")})
 }
 
 func garbageFinding(hasGarbage, repairFailed bool) finding.Finding {

@@ -24,9 +24,9 @@ func TestTiersStartInOrder(t *testing.T) {
 	tiers := [][]string{
 		{"job-sysdb-migration-52ce844"},
 		{workloadRole(chart.SysDB)},
-		{workloadRole(chart.LogService), "configmap-rust-log-service-config"},
+		{workloadRole(chart.WorkQueue), "configmap-work-queue-service-config", workloadRole(chart.LogService), "configmap-rust-log-service-config"},
 		{workloadRole(chart.QueryService), workloadRole(chart.CompactionService), workloadRole(chart.GarbageCollector),
-			workloadRole(chart.WorkQueue), workloadRole(chart.FnConsumer), "configmap-work-queue-service-config"},
+			workloadRole(chart.FnConsumer)},
 		{workloadRole(chart.Frontend), "configmap-rust-frontend-service-config"},
 	}
 	c.pass()
@@ -394,5 +394,20 @@ func TestImagesPinnedByWebhookGetReady(t *testing.T) {
 		if !c.Last.Ready || c.status().Version != version {
 			t.Errorf("ready %t, version %q, %+v", c.Last.Ready, c.status().Version, c.condition(finding.ServerReady))
 		}
+	}
+}
+
+// Crossplane gives up if the questions of a reconciliation keep changing.
+func TestQuestionsIgnoreReadinessDuringRollout(t *testing.T) {
+	c := running(t, "52ce844")
+	c.unready(workloadRole(chart.QueryService), "Pod/query-service-0")
+	var asked [2][]string
+	for i, isReady := range []bool{false, true} {
+		c.pod("query-service-0", map[string]string{"app": "query-service"}, isReady).Object["spec"] = map[string]any{"nodeName": "a"}
+		c.pass()
+		asked[i] = slices.Sorted(maps.Keys(c.Last.Requirements))
+	}
+	if diff := cmp.Diff(asked[0], asked[1]); diff != "" || !slices.Contains(asked[0], "node-a") {
+		t.Errorf("want the Node in %v: -unready, +ready:\n%s", asked[0], diff)
 	}
 }

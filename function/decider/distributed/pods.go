@@ -135,11 +135,20 @@ func (s system) podFinding(pod corev1.Pod, component string) finding.Finding {
 	if podReady(pod) || pod.DeletionTimestamp != nil {
 		return finding.Finding{}
 	}
+	for _, status := range pod.Status.InitContainerStatuses {
+		if status.State.Waiting != nil { // It is the first to pull the image.
+			pod.Status.ContainerStatuses = append(slices.Clip(pod.Status.ContainerStatuses), status)
+		}
+	}
 	found := protocol.PodFinding(pod)
 	switch found.Reason {
 	case finding.CrashLoopBackOff:
 		if said := s.redact(protocol.TerminationMessage(pod, found.Facts["container"])); said != "" {
 			found.Detail = "Its last output: " + said
+		}
+	case finding.OOMKilled:
+		if component != "" {
+			found = found.With(killOf(pod, component).facts())
 		}
 	case finding.IllegalInstruction:
 		found.Detail = "Most images of distributed Chroma need a CPU with AVX-512."

@@ -23,8 +23,8 @@ import (
 func order() [][]string {
 	return [][]string{
 		{workloadRole(chart.SysDB)},
-		{workloadRole(chart.LogService)},
-		{workloadRole(chart.QueryService), workloadRole(chart.CompactionService), workloadRole(chart.GarbageCollector), workloadRole(chart.WorkQueue), workloadRole(chart.FnConsumer)},
+		{workloadRole(chart.LogService), workloadRole(chart.WorkQueue)},
+		{workloadRole(chart.QueryService), workloadRole(chart.CompactionService), workloadRole(chart.GarbageCollector), workloadRole(chart.FnConsumer)},
 		{workloadRole(chart.Frontend)},
 	}
 }

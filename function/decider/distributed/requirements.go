@@ -34,7 +34,7 @@ func requiredKind(object chart.Object) (kind, apiVersion string) {
 }
 
 // requirements of the next call. They depend only on what is observed, so that the second call of a reconciliation asks
-// for the same as the first. Only the Nodes of Pods that are not ready need a third call.
+// for the same as the first. Only the Nodes of Pods need a third call.
 func (s system) requirements() map[string]reconcile.Requirement {
 	out := map[string]reconcile.Requirement{}
 	spec := s.chroma.Spec.Distributed
@@ -52,7 +52,7 @@ func (s system) requirements() map[string]reconcile.Requirement {
 			ask(question, "v1", "Secret", secret.Name, nil)
 		}
 	}
-	maps.Copy(out, nodes.Questions(s.unreadyPods()...))
+	maps.Copy(out, s.nodeQuestions())
 	maps.Copy(out, s.door.questions(s.writes))
 	maps.Copy(out, s.backups.Questions(s.writes))
 	if s.chroma.Spec.Access != nil || s.chroma.Spec.Backup != nil {
@@ -72,10 +72,7 @@ func (s system) requirements() map[string]reconcile.Requirement {
 		if component.MemberList != "" && ours {
 			ask(askList(component.Name), chart.MemberListAPIVersion, chart.KindMemberList, component.MemberList, nil)
 		}
-		// A work queue that restarts wants no Pod: without the second condition it would count as rolled out.
-		observed, exists := s.workloads[component.Name]
-		wasLost := component.Name == chart.SysDB && s.chroma.Status.Repairs[chart.Frontend].UnreadySince != nil
-		if exists && (wasLost || component.MemberList != "" || observed.replicas() == 0 || !observed.rolledOut()) {
+		if _, exists := s.workloads[component.Name]; exists { // Also a ready Pod can have been killed.
 			ask(askPods(component.Name), "v1", "Pod", "", map[string]string{"app": component.Workload})
 		}
 	}
@@ -84,4 +81,18 @@ func (s system) requirements() map[string]reconcile.Requirement {
 		ask(askMigrationPods, "v1", "Pod", "", map[string]string{"batch.kubernetes.io/job-name": job.GetName()})
 	}
 	return out
+}
+
+// nodeQuestions has the Nodes of all Pods of a component that is not ready. Crossplane reads the Pods again for each call, and gives up
+// after six calls with other questions. So the questions must not follow the readiness of Pods that are starting.
+func (w world) nodeQuestions() map[string]reconcile.Requirement {
+	questions := nodes.Questions(w.unreadyPods()...)
+	for component, observed := range w.workloads {
+		for _, pod := range w.pods[askPods(component)] {
+			if node := pod.Spec.NodeName; node != "" && !observed.rolledOut() {
+				questions[nodes.Question(node)] = nodes.Requirement(node)
+			}
+		}
+	}
+	return questions
 }

@@ -40,7 +40,7 @@ func TestConditionsNameTheCause(t *testing.T) {
 		status, text string
 	}{
 		"LargeRecords":         {steps{stalled}, finding.Indexing, "False", `{"profile":"Production"}`},
-		"WithProfile":          {steps{production, stalled}, finding.Indexing, "False", "keep trying. If a compactor is killed"},
+		"WithProfile":          {steps{production, stalled}, finding.Indexing, "False", "keep trying. The CPU limit of the compactors"},
 		"Unread":               {steps{healthy, unread}, finding.Indexing, "Unknown", "cannot read the collections"},
 		"LogsUnread":           {steps{healthy, withoutLogs}, finding.Indexing, "Unknown", "cannot tell whether indexing works"},
 		"StalledAndLogsUnread": {steps{stalled, withoutLogs}, finding.Indexing, "False", collectionID},

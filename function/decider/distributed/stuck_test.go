@@ -43,9 +43,13 @@ func TestServerReadyExplainsPod(t *testing.T) {
 		"Pull":        {reason: "the image cannot be pulled", status: waiting("ImagePullBackOff"), want: finding.ImagePullBackOff, fact: "docker.io/chromadb/query-service:52ce844"},
 		"Config":      {reason: "a Secret is missing, perhaps", status: waiting("CreateContainerConfigError"), want: finding.ContainerError, fact: "query-service-0", detail: "CreateContainerConfigError"},
 		"OutOfMemory": {reason: "its limit is too low", status: ended(137, "OOMKilled", ""), want: finding.OOMKilled, fact: "query-service-0"},
-		"NoAVX512":    {reason: "exit code 132 is SIGILL", status: ended(132, "Error", ""), want: finding.IllegalInstruction, fact: "query-service-0", detail: "AVX-512"},
-		"Completed":   {reason: "Chroma's services exit 0 when their configuration is not valid", status: ended(0, "Completed", ""), want: finding.Completed, fact: "query-service-0"},
-		"Crash":       {reason: "what the container said last", status: ended(1, "Error", "no bucket"), want: finding.CrashLoopBackOff, fact: "1", detail: "no bucket"},
+		"PullForInit": {
+			reason: "the init container has the same image", want: finding.ImagePullBackOff,
+			status: map[string]any{"initContainerStatuses": waiting("ImagePullBackOff")["containerStatuses"]},
+		},
+		"NoAVX512":  {reason: "exit code 132 is SIGILL", status: ended(132, "Error", ""), want: finding.IllegalInstruction, fact: "query-service-0", detail: "AVX-512"},
+		"Completed": {reason: "Chroma's services exit 0 when their configuration is not valid", status: ended(0, "Completed", ""), want: finding.Completed, fact: "query-service-0"},
+		"Crash":     {reason: "what the container said last", status: ended(1, "Error", "no bucket"), want: finding.CrashLoopBackOff, fact: "1", detail: "no bucket"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

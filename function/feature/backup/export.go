@@ -26,6 +26,8 @@ type API struct {
 	PostgresCA string
 	// Backlog is how many bytes of large records a restore lets wait for the compactor. Zero: no limit.
 	Backlog int
+	// CompactorMemory is their limit in bytes. Zero: there are none.
+	CompactorMemory int64
 
 	Vald arguments.Vald
 	// ValdRestarts are by the name of the agent.

@@ -77,6 +77,7 @@ func (r Restore) template(target Target) *applycorev1.PodTemplateSpecApplyConfig
 		}
 		command.Chroma, command.Vald = backup.ReachChroma(job.Pod, job.Container, "", url, api.Access), api.Vald
 		workload.LimitBacklog(job.Container, api.Backlog)
+		workload.TellCompactorMemory(job.Container, api.CompactorMemory)
 		if command.Created != nil {
 			command.Postgres = api.ReachPostgres(job)
 		}

@@ -14,3 +14,11 @@ func LimitBacklog(container *applycorev1.ContainerApplyConfiguration, bytes int)
 		container.WithEnv(applycorev1.EnvVar().WithName(arguments.VariableBacklog).WithValue(strconv.Itoa(bytes)))
 	}
 }
+
+// TellCompactorMemory lets an agent warn of a collection that is too large for the compactors. Zero is unknown.
+func TellCompactorMemory(container *applycorev1.ContainerApplyConfiguration, bytes int64) {
+	if bytes > 0 {
+		container.WithEnv(applycorev1.EnvVar().
+			WithName(arguments.VariableCompactorMemory).WithValue(strconv.FormatInt(bytes, 10)))
+	}
+}

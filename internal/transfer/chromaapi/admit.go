@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/function-chroma/function-chroma/internal/compatibility"
+	"github.com/function-chroma/function-chroma/internal/sizing"
 	"github.com/function-chroma/function-chroma/internal/transfer"
 	"github.com/function-chroma/function-chroma/internal/transfer/chromaapi/filters"
 )
@@ -16,7 +17,12 @@ func (s *Server) Admit(ctx context.Context, desired transfer.Collection, existin
 	transfer.Admission, error,
 ) {
 	can, err := s.probe(ctx, desired.Path)
-	return admit(can, desired, existing), err
+	admission := admit(can, desired, existing)
+	admission.TooSmall = func(records int) string {
+		size := sizing.Collection{Records: int64(records), Dimension: int64(desired.Dimension), DocumentBytes: sizing.UsualDocument}
+		return size.CompactorWarning(s.config.CompactorMemory)
+	}
+	return admission, err
 }
 
 func admit(can abilities, desired transfer.Collection, existing *transfer.Collection) (out transfer.Admission) {

@@ -38,6 +38,9 @@ func (r records) admit(ctx context.Context, all []transfer.Record) (done func(in
 	}
 	r.server.admitting.Lock()
 	defer r.server.admitting.Unlock()
+	if err := r.pace(ctx, len(all)); err != nil {
+		return nil, err
+	}
 	err = r.server.retry(ctx, r.server.config.RetryTimeout, func() (transient bool, err error) {
 		done, err = r.server.backlogs.Admit(r.path, intake.WriteOf(len(all), text), progressReader{ctx, r})
 		return errors.Is(err, intake.ErrBacklog), err

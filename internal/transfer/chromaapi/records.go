@@ -70,7 +70,7 @@ func (r records) IDs(ctx context.Context, page func([]string) error) error {
 		Size: 1 << 19, Fit: idsOfPage, ID: func(id string) string { return id }, Count: func() (int, error) { return r.count(ctx) },
 	}
 	if r.can.distributed() { // It seeks, but reads whole records.
-		ids.Size = 10_000
+		ids.Size, ids.Log = 10_000, func() (paging.Log, error) { return r.log(ctx) }
 	}
 	ids.Fetch = func(offset, limit int) ([]string, error) {
 		ask := post(r.path+"/get", map[string]any{"include": []string{}, "offset": offset, "limit": limit})

@@ -38,6 +38,8 @@ type Config struct {
 	FirstContact time.Duration
 	// Backlog is how many bytes of large records may wait for the compactor in one collection. 0: no limit.
 	Backlog int
+	// CompactorMemory is the limit of the compactors in bytes. 0: it is unknown.
+	CompactorMemory int64
 }
 
 // A Server is a Chroma in any mode, or a VecturaDB.
@@ -47,6 +49,7 @@ type Server struct {
 	backlogs intake.Collections
 	// admitting is locked while a write waits for the compactor, so that no later write overtakes it for minutes.
 	admitting sync.Mutex
+	paces     map[string]pace
 
 	mutex sync.Mutex
 	known *abilities
@@ -65,7 +68,7 @@ func New(config Config) *Server {
 	stay := func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 	return &Server{
 		config: config, client: &http.Client{Transport: config.Transport, CheckRedirect: stay},
-		backlogs: intake.Collections{Backlog: config.Backlog},
+		backlogs: intake.Collections{Backlog: config.Backlog}, paces: map[string]pace{},
 	}
 }
 

@@ -12,7 +12,7 @@ import (
 // mostAttempts limits the pages in a row that prove nothing.
 const mostAttempts = 30
 
-// A List keeps the order of its items. A new item can appear anywhere. An item that is deleted and added again
+// A List keeps the order of its items, unless it has a Log. A new item can appear anywhere. An item that is deleted and added again
 // returns to its place, or goes to the end.
 type List[T any] struct {
 	// Size is the largest page, and at least 2.
@@ -23,18 +23,30 @@ type List[T any] struct {
 	ID    func(T) string
 	// Count tells the last page from one that the server has cut. Nil: a short page is the last.
 	Count func() (int, error)
+	// Log is for a server that reorders new items when it indexes them. It needs Count, and can be nil.
+	// It returns errors.ErrUnsupported if the server has no such route.
+	Log func() (Log, error)
 }
 
 // Pages returns each item once, in the order of the list. Without an error, they include each item that existed all
 // the time. With an error, they are the items that could be listed.
+func (l List[T]) Pages() ([][]T, error) {
+	if l.Log != nil {
+		return l.acrossCompactions()
+	}
+	r, err := l.read()
+	return r.pages, err
+}
+
+// read the list once.
 //
 // It reads backwards, and accepts a page only if it reaches the end or a known item. Forwards, a known item would
 // prove nothing: a client can have deleted it and added it again, behind the items that were not read yet.
-func (l List[T]) Pages() ([][]T, error) {
+func (l List[T]) read() (*reading[T], error) {
 	r := &reading[T]{List: l, known: map[transfer.Key]struct{}{}}
 	err := r.run()
 	slices.Reverse(r.pages)
-	return r.pages, err
+	return r, err
 }
 
 type reading[T any] struct {
@@ -79,8 +91,7 @@ func (r *reading[T]) run() (unproven error) {
 			continue
 		}
 		if !joins && unproven == nil {
-			unproven = fmt.Errorf("the server counts %d, but its pages do not add up to that. "+
-				"If clients write to it, pause them", r.counted)
+			unproven = miscounted(r.counted)
 		}
 		if r.accept(items); offset == 0 {
 			return unproven
@@ -90,6 +101,10 @@ func (r *reading[T]) run() (unproven error) {
 		}
 		offset = r.before(offset)
 	}
+}
+
+func miscounted(count int) error {
+	return fmt.Errorf("the server counts %d, but its pages do not add up to that. If clients write to it, pause them", count)
 }
 
 func (r *reading[T]) count() (err error) {

@@ -87,3 +87,55 @@ func TestPagesFitTheCount(t *testing.T) {
 		}
 	}
 }
+
+// A compacting list shuffles the items that it indexes. Each of its writes has added an item.
+type compacting struct {
+	items []int
+	log   Log
+}
+
+func (c *compacting) add(count int) {
+	for range count {
+		c.items, c.log.Written = append(c.items, c.log.Written), c.log.Written+1
+	}
+}
+
+func (c *compacting) list(size int, beforeFetch func()) List[int] {
+	return List[int]{
+		Size: size, ID: strconv.Itoa, Count: func() (int, error) { return len(c.items), nil }, Log: func() (Log, error) { return c.log, nil },
+		Fetch: func(offset, limit int) ([]int, error) {
+			beforeFetch()
+			return slices.Clone(c.items[min(offset, len(c.items)):min(offset+limit, len(c.items))]), nil
+		},
+	}
+}
+
+func TestCompactionHidesNothing(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		var c compacting
+		c.add(rapid.IntRange(0, 200).Draw(t, "items"))
+		want, writes := slices.Clone(c.items), rapid.IntRange(0, 1).Draw(t, "writes")
+		c.log.Indexed = rapid.IntRange(0, len(c.items)).Draw(t, "indexed")
+		pages, err := c.list(rapid.IntRange(10, 50).Draw(t, "size"), func() {
+			c.add(writes)
+			if rapid.Bool().Draw(t, "compaction") {
+				batch := c.items[c.log.Indexed:min(c.log.Written, c.log.Indexed+60)]
+				copy(batch, rapid.Permutation(batch).Draw(t, "order"))
+				c.log.Indexed += len(batch)
+			}
+		}).Pages()
+		got := slices.DeleteFunc(slices.Concat(pages...), func(item int) bool { return item >= len(want) })
+		if diff := cmp.Diff(want, slices.Sorted(slices.Values(got)), cmpopts.EquateEmpty()); diff != "" || err != nil {
+			t.Fatalf("%v: -want, +got:\n%s", err, diff)
+		}
+	})
+}
+
+func TestMissingItemIsAnError(t *testing.T) {
+	var c compacting
+	c.add(30)
+	c.items[0] = 29
+	if pages, err := c.list(10, func() {}).Pages(); err == nil || len(slices.Concat(pages...)) != 29 {
+		t.Errorf("want 29 items and an error, got %v: %v", pages, err)
+	}
+}

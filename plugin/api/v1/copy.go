@@ -61,6 +61,8 @@ type CopiedCollection struct {
 	Searches string `json:"searches,omitempty"`
 	// Whether clients have added or deleted records in the source meanwhile.
 	SourceChanged bool `json:"sourceChanged,omitempty"`
+	// The number of writes that a distributed target had not indexed at the end.
+	Backlog *int `json:"backlog,omitempty"`
 	// Why the target cannot hold the collection.
 	Refusal string `json:"refusal,omitempty"`
 	// Why the source is suspect. The copy then only adds records, and is not verified.

@@ -40,6 +40,7 @@ func (o *options) here(ctx context.Context) error {
 func (o *options) transfer(ctx context.Context, from transfer.Source, to transfer.Target, say func(string)) error {
 	engine := o.engine()
 	engine.Progress = transfer.ProgressLines(say)
+	engine.Warn = func(text string) { say("warning: " + printable(text)) }
 	report, err := transfer.Run(ctx, from, to, engine, func(found transfer.Report, losses transfer.Losses) error {
 		fmt.Fprint(o.Streams.ErrOut, endangered(found, engine))
 		return o.Confirm(ctx, question(losses, o.target))

@@ -47,7 +47,7 @@ func (o *options) document(report transfer.Report, result v1.CopyResult) v1.Copy
 		one := v1.CopiedCollection{
 			Source: v1.CollectionPath(c.Source), Target: v1.CollectionPath(c.Target), New: c.New, OtherMetadata: c.OtherMetadata, Changes: c.Changes,
 			Refusal: c.Refusal, Counts: v1.CopyCounts(c.Counts), Examples: v1.CopyExamples(c.Examples), Error: c.Error,
-			Warnings: c.Warnings, Searches: string(c.Searches), SourceChanged: c.SourceChanged, Suspect: c.Suspect,
+			Warnings: c.Warnings, Searches: string(c.Searches), SourceChanged: c.SourceChanged, Suspect: c.Suspect, Backlog: c.Backlog,
 		}
 		for _, failure := range c.Failures {
 			one.Failures = append(one.Failures, v1.CopyFailure(failure))

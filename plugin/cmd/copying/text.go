@@ -28,7 +28,7 @@ func text(report transfer.Report, result v1.CopyResult, asked transfer.Options, 
 		}
 	}
 	for _, line := range slices.Concat(report.Refusals, report.Changes(), coverage(report, asked.Selection, known),
-		outcome(report, result, asked), warnings(report, asked.Selection, known)) {
+		outcome(report, result, asked), backlog(report), warnings(report, asked.Selection, known)) {
 		out.WriteString(printable(line) + "\n")
 	}
 	return out.String()
@@ -94,8 +94,11 @@ func warnings(report transfer.Report, chosen transfer.Selection, known knownTena
 		}
 	}
 	if len(changed) > 0 {
-		lines = append(lines, fmt.Sprintf("Clients have changed %s meanwhile. Pause them, and copy again before you switch.",
-			transfer.Quoted(changed, len(changed))))
+		advice := "Pause them, and copy again before you switch."
+		if _, writes := longestBacklog(report); writes >= shortBacklog {
+			advice = "Copy again before you switch."
+		}
+		lines = append(lines, fmt.Sprintf("Clients have changed %s meanwhile. %s", transfer.Quoted(changed, len(changed)), advice))
 	}
 	// A user who names a part of a tenant does not expect a copy of the whole server.
 	isPart := len(chosen.Tenants) > 0 && len(chosen.Databases)+len(chosen.Collections) > 0

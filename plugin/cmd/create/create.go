@@ -1,10 +1,11 @@
-// Package create is kubectl chroma create: the first manifest of a single-node Chroma.
+// Package create is kubectl chroma create: the first manifest of a Chroma.
 package create
 
 import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -16,6 +17,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/internal/sizing"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/live"
@@ -35,7 +37,7 @@ func New(f factory.Factory) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "create NAME",
 		Short: "Print or apply the manifest of a new Chroma",
-		Long: `Print the manifest of a single-node Chroma. With --apply, the command creates the Chroma, and prints the next commands.
+		Long: `Print the manifest of a Chroma. With --apply, the command creates the Chroma, and prints the next commands.
 It never changes an existing Chroma. It refuses a manifest that lint would refuse. Without --input, an image from
 a mirror only gets a warning, because the settings of your installation can allow it.
 
@@ -50,9 +52,16 @@ created the first token.
 --backup-secret sets spec.backup.restoreOnCreate, so the same manifest brings the data back after a disaster. It also
 sets spec.backup.continuous, which saves new writes every 10 seconds.
 
+--mode distributed needs --postgres and --bucket. The command then sizes the compactors and the query services for
+--vectors, and spreads the components over two Nodes. Such a Chroma has no volume, and no continuous backup.
+
 If kubectl apply does not know a field of the manifest, upgrade function-chroma or remove the line.`,
 		Example: `  # A manifest for a million vectors
   kubectl chroma create demo --vectors 1000000 --dimension 768 > demo.yaml
+
+  # A distributed Chroma
+  kubectl chroma create big --mode distributed --vectors 100000 \
+    --dimension 384 --postgres postgres.databases --bucket vectors
 
   # A Chroma for a team
   kubectl chroma create team --tokens --tls-secret team-tls \
@@ -69,6 +78,12 @@ If kubectl apply does not know a field of the manifest, upgrade function-chroma 
 	}
 	flags, w := command.Flags(), &o.wish
 	flags.BoolVar(&o.apply, "apply", false, "create the Chroma instead of printing it")
+	flags.StringVar(&w.mode, "mode", modeSingleNode, "`mode` of the Chroma: single-node or distributed")
+	flags.StringVar(&w.stores.postgres, "postgres", "",
+		"`host` of Postgres, or a URL like postgres://HOST:5432/sysdb?sslmode=require")
+	flags.StringVar(&w.stores.bucket, "bucket", "", "`name` of the bucket of a distributed Chroma")
+	flags.StringVar(&w.stores.endpoint, "s3-endpoint", "", "`URL` of the store with the bucket; without it, AWS")
+	flags.StringVar(&w.stores.region, "s3-region", "", "`region` of the bucket; without it, us-east-1")
 	flags.StringVar(&w.size, "size", "", "`size` of the volume, like 10Gi")
 	flags.StringVar(&w.memory, "memory", "", "`size` of the server's memory, like 4Gi")
 	flags.StringVar(&w.maxSize, "max-size", "", "`size` to which the volume may grow, or none; without it, ten times its size")
@@ -82,7 +97,7 @@ If kubectl apply does not know a field of the manifest, upgrade function-chroma 
 	flags.Int64Var(&w.data.vectors, "vectors", 0, "`number` of vectors in all collections")
 	flags.Int64Var(&w.data.collections, "collections", 1, "`number` of collections in all tenants and databases")
 	flags.Int64Var(&w.data.dimension, "dimension", 0, "`number` of dimensions of a vector")
-	flags.Int64Var(&w.data.documentBytes, "document-bytes", 500, "average `number` of bytes in a document")
+	flags.Int64Var(&w.data.documentBytes, "document-bytes", sizing.UsualDocument, "average `number` of bytes in a document")
 	command.MarkFlagsRequiredTogether("vectors", "dimension")
 	o.files.AddInputFlag(flags)
 	o.AddFlags(flags)
@@ -90,7 +105,7 @@ If kubectl apply does not know a field of the manifest, upgrade function-chroma 
 }
 
 func (o *options) validate(flags *pflag.FlagSet) error {
-	problems := []error{o.wish.validate()}
+	problems := []error{o.wish.validate(), o.validateMode(flags)}
 	if flags.Changed("vectors") {
 		problems = append(problems, o.wish.data.validate())
 	}
@@ -111,6 +126,25 @@ func (o *options) validate(flags *pflag.FlagSet) error {
 		}
 	}
 	return errors.Join(problems...)
+}
+
+func (o *options) validateMode(flags *pflag.FlagSet) error {
+	ofMode := map[string][]string{
+		modeSingleNode:  {"size", "memory", "max-size", "max-memory"},
+		modeDistributed: {"postgres", "bucket", "s3-endpoint", "s3-region"},
+	}
+	if ofMode[o.wish.mode] == nil {
+		return errors.New("--mode must be single-node or distributed")
+	}
+	for mode, names := range ofMode {
+		if at := slices.IndexFunc(names, flags.Changed); mode != o.wish.mode && at >= 0 {
+			return fmt.Errorf("--%s needs --mode %s", names[at], mode)
+		}
+	}
+	if o.wish.isDistributed() {
+		return o.wish.stores.validate()
+	}
+	return nil
 }
 
 func (o *options) run(ctx context.Context, hasInput bool) error {
@@ -155,7 +189,7 @@ func (o *options) decide(ctx context.Context) (change.Action, error) {
 	}
 	var next []string
 	question := ""
-	if is, _ := exists(cluster.PersistentVolumeClaim(), chroma.PVCName(w.name)); is {
+	if is, _ := exists(cluster.PersistentVolumeClaim(), chroma.PVCName(w.name)); is && !w.isDistributed() {
 		question = fmt.Sprintf("PVC %s exists. Open its data with the image and the access of the new Chroma?", chroma.PVCName(w.name))
 	}
 	lacks := func(secret string) bool {
@@ -164,6 +198,14 @@ func (o *options) decide(ctx context.Context) (change.Action, error) {
 		}
 		is, known := exists(cluster.Secret(), secret)
 		return known && !is
+	}
+	if w.isDistributed() && lacks(w.postgresSecret()) {
+		next = append(next, fmt.Sprintf("kubectl create secret generic %s -n %s "+
+			"--from-literal=username=USER --from-literal=password=PASSWORD", w.postgresSecret(), namespace))
+	}
+	if w.isDistributed() && lacks(w.storageSecret()) {
+		next = append(next, fmt.Sprintf("kubectl create secret generic %s -n %s "+
+			"--from-literal=accessKeyId=ID --from-literal=secretAccessKey=KEY", w.storageSecret(), namespace))
 	}
 	if lacks(w.tlsSecret) {
 		next = append(next, fmt.Sprintf("kubectl create secret tls %s -n %s --cert tls.crt --key tls.key", w.tlsSecret, namespace))
@@ -199,7 +241,7 @@ func (o *options) create(ctx context.Context, object *unstructured.Unstructured)
 		fmt.Fprintln(o.Streams.ErrOut, "Warning: the installed definition lacks spec.backup.restoreOnCreate, "+
 			"so this Chroma restores no backup. To upgrade it: kubectl chroma install --apply")
 	}
-	if spec != nil && spec.Continuous == nil {
+	if spec != nil && spec.Continuous == nil && !o.wish.isDistributed() {
 		fmt.Fprintln(o.Streams.ErrOut, "Warning: the installed definition lacks spec.backup.continuous, so this Chroma "+
 			"has only scheduled backups. Set the field after an upgrade: kubectl chroma install --apply")
 	}

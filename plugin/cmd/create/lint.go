@@ -48,9 +48,14 @@ func (o *options) lint(ctx context.Context, manifest []byte, knowsInstallation b
 // flagOf returns the flag or the argument that sets a field. It is empty if none does.
 func flagOf(field string) string {
 	name, _, _ := strings.Cut(field, "[")
+	if strings.HasPrefix(name, "spec.distributed.postgres") {
+		return "--postgres"
+	}
 	return map[string]string{
 		"metadata.name": "NAME", "metadata.namespace": "--namespace", "spec.image": "--image", "spec.storage.size": "--size",
 		"spec.resources.limits": "--memory", "spec.resources.requests": "--memory", "spec.backup.schedule": "--schedule",
 		"spec.storage.maxSize": "--max-size", "spec.maxMemory": "--max-memory",
+		"spec.distributed.version": "--image", "spec.distributed.objectStorage.s3.bucket": "--bucket",
+		"spec.distributed.objectStorage.s3.endpoint": "--s3-endpoint", "spec.distributed.objectStorage.s3.region": "--s3-region",
 	}[name]
 }

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/quantity"
 	"github.com/function-chroma/function-chroma/plugin/change"
@@ -21,7 +22,18 @@ type wish struct {
 	tlsSecret, backupSecret, schedule string
 	tokens, gateway                   bool
 	data                              data
+	mode                              string
+	stores                            stores
 }
+
+type fields = map[string]any
+
+const (
+	modeSingleNode  = string(chroma.ModeSingleNode)
+	modeDistributed = string(chroma.ModeDistributed)
+)
+
+func (w wish) isDistributed() bool { return w.mode == modeDistributed }
 
 // sizes of the volume and of the memory. A flag wins over the estimate.
 func (w wish) sizes() (size, memory string) {
@@ -54,9 +66,7 @@ func ceiling(flag, size string, factor int64) string {
 
 func (w wish) tokensSecret() string { return w.name + "-tokens" }
 
-// manifest of the Chroma. The namespace can be empty.
-func (w wish) manifest(namespace string) *unstructured.Unstructured {
-	type fields = map[string]any
+func (w wish) singleNodeSpec() fields {
 	size, memory := w.sizes()
 	storage := fields{"size": size}
 	spec := fields{
@@ -73,17 +83,30 @@ func (w wish) manifest(namespace string) *unstructured.Unstructured {
 		spec["image"] = change.ImageLike(w.image)
 	}
 	if w.tokens {
+		spec["exactSearch"] = true
+	}
+	return spec
+}
+
+// manifest of the Chroma. The namespace can be empty.
+func (w wish) manifest(namespace string) *unstructured.Unstructured {
+	spec := w.singleNodeSpec()
+	if w.isDistributed() {
+		spec = w.distributedSpec()
+	}
+	if w.tokens {
 		access := fields{"tokensSecret": fields{"name": w.tokensSecret()}}
 		if w.tlsSecret != "" {
 			access["tlsSecret"] = fields{"name": w.tlsSecret}
 		}
-		spec["access"], spec["exactSearch"] = access, true
+		spec["access"] = access
 	}
 	if w.backupSecret != "" {
-		spec["backup"] = fields{
-			"schedule": w.schedule, "repositorySecret": fields{"name": w.backupSecret}, "restoreOnCreate": true,
-			"continuous": fields{},
+		backup := fields{"schedule": w.schedule, "repositorySecret": fields{"name": w.backupSecret}, "restoreOnCreate": true}
+		if !w.isDistributed() {
+			backup["continuous"] = fields{}
 		}
+		spec["backup"] = backup
 	}
 	if w.gateway {
 		spec["gateway"] = fields{"replicas": int64(2)}
@@ -133,6 +156,9 @@ func (w wish) notes() (notes []string) {
 		if given, err := resource.ParseQuantity(flag[1]); err == nil && w.data.vectors > 0 && given.Cmp(resource.MustParse(flag[2])) < 0 {
 			notes = append(notes, fmt.Sprintf("%s is %s, but these vectors need about %s", flag[0], flag[1], flag[2]))
 		}
+	}
+	if w.isDistributed() {
+		notes = w.distributedNotes()
 	}
 	if w.backupSecret != "" {
 		notes = append(notes, "the server starts when the repository in Secret "+w.backupSecret+" answers. "+

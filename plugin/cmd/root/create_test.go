@@ -2,7 +2,9 @@ package root_test
 
 import (
 	"net/http"
+	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,10 +17,32 @@ import (
 
 const team = "--tokens --tls-secret team-tls --backup-secret team-backup --gateway"
 
+const distributedStores = "--mode distributed --postgres postgres.databases --bucket vectors"
+
+// Each example says in a comment what its compactors are for.
+func TestExamplesHaveTheSizesOfCreate(t *testing.T) {
+	for _, file := range []string{"distributed.yaml", "distributed-sized.yaml", "distributed-small/installation.yaml"} {
+		text, err := os.ReadFile("../../../examples/" + file)
+		data := regexp.MustCompile(`create gives ([\d,]+) vectors with (\d+) dimensions`).FindStringSubmatch(string(text))
+		if data == nil {
+			t.Fatalf("%s names no data: %v", file, err)
+		}
+		flags := " --vectors " + strings.ReplaceAll(data[1], ",", "") + " --dimension " + data[2]
+		created := fixture.Run(t, nil, "", strings.Fields("create a "+distributedStores+flags)...).Out
+		limit := regexp.MustCompile(`(?s)compactionService:.*?limits:.*?memory: (\w+)`)
+		if want, got := limit.FindStringSubmatch(created)[1], limit.FindStringSubmatch(string(text))[1]; want != got {
+			t.Errorf("%s: want %s for the compactors, got %s", file, want, got)
+		}
+	}
+}
+
 func TestCreatedManifestPassesLint(t *testing.T) {
 	for name, flags := range map[string]string{
 		"Plain": "", "Team": team + " --schedule @daily --image 1.5.0 -n apps", "Sized": "--size 50Gi --memory 8Gi",
 		"Ceilings": "--max-size 1Ti --max-memory 3Gi", "Fixed": "--max-size none --max-memory none",
+		"Distributed": distributedStores + " --vectors 100000 --dimension 384",
+		"DistributedTeam": team + " --mode distributed --postgres postgres://db:6432/chroma?sslmode=verify-full --bucket vectors " +
+			"--s3-endpoint http://10.0.0.7:7070 --s3-region garage --vectors 1000000 --dimension 768 --collections 100 --image 93652ec",
 		"Collections": "--vectors 750 --dimension 384 --collections 150",
 		"Tiny":        "--vectors 1 --dimension 2", "Million": "--vectors 1000000 --dimension 768 --document-bytes 4000",
 	} {
@@ -43,6 +67,11 @@ func TestCreateRefusesFlags(t *testing.T) {
 		"a --schedule @daily": "needs --backup-secret", "a --backup-secret b --schedule nightly": "--schedule", "a --backup-secret b --schedule TZ=UTC": "--schedule",
 		"a --vectors 5": "dimension", "a --vectors 0 --dimension 2": "--vectors is 0", "a --vectors 5 --dimension -1": "--dimension is -1",
 		"a --collections 5": "needs --vectors", "a --vectors 5 --dimension 2 --collections 0": "--collections is 0",
+		"a --mode big": "single-node or distributed", "a --bucket b": "needs --mode distributed", "a --mode distributed": "needs --postgres and --bucket",
+		"a " + distributedStores + " --size 1Gi": "needs --mode single-node", "a " + distributedStores + " --image 1.5.9": "--image",
+		"a " + distributedStores + " --postgres u:SECRET@db": "belong in a Secret", "a " + distributedStores + " --postgres db?password=SECRET": "belong in a Secret",
+		"a " + distributedStores + " --postgres db:x": "neither a host", "a " + distributedStores + " --postgres db?sslmode=often": "--postgres",
+		"a " + distributedStores + " --bucket A_B": "--bucket", "a " + distributedStores + " --s3-endpoint http://u:SECRET@s3": "belong in a Secret",
 		"a --document-bytes 5": "needs --vectors", "a --dry-run client": "needs --apply",
 	} {
 		got := fixture.Run(t, nil, "", strings.Fields("create "+args)...)
@@ -102,6 +131,7 @@ func TestCreateApplies(t *testing.T) {
 		"Retained":             {Reason: "The new Chroma would open old data.", State: "retained", Args: args("demo"), Want: "PVC demo-1 exists", Code: exit.Usage},
 		"RetainedAndConfirmed": {Reason: "The user wants the old data.", State: "retained", Args: args("demo --yes"), Writes: 1},
 		"TooSmall":             {Reason: "A flag wins over the estimate.", State: "ready", Args: args("big --vectors 1000000 --dimension 768 --memory 1Gi"), Want: "about 5Gi", Writes: 1},
+		"Distributed":          {Reason: "The next commands create the Secrets.", State: "ready", Args: args("big " + distributedStores), Want: "generic big-storage", Writes: 1},
 		"DryRun":               {Reason: "A dry run writes nothing.", State: "ready", Args: args("team --dry-run server"), Want: "server dry run"},
 		"NoKind":               {Reason: "Nothing is installed.", State: "ready", Args: args("team"), Fault: without("chromadotnet.org/v1alpha1"), Code: exit.Unhealthy, Want: "kubectl chroma check"},
 	} {

@@ -77,6 +77,11 @@ func (c *Cluster) Listen(ctx context.Context) (net.Listener, error) {
 	return inNetworkOf(c.init, func() (net.Listener, error) { return (&net.ListenConfig{}).Listen(ctx, "tcp", "127.0.0.1:0") })
 }
 
+// ListenForPods listens at the address of the node, which Pods reach.
+func (c *Cluster) ListenForPods(ctx context.Context) (net.Listener, error) {
+	return inNetworkOf(c.init, func() (net.Listener, error) { return (&net.ListenConfig{}).Listen(ctx, "tcp", Address+":0") })
+}
+
 // inNetworkOf a process, open a socket. The socket stays in that network.
 func inNetworkOf[T any](pid int, open func() (T, error)) (socket T, err error) {
 	namespace, err := os.Open(networkOf(pid))

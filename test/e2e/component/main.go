@@ -34,6 +34,9 @@ func main() {
 func run(ctx context.Context, arguments []string) error {
 	switch filepath.Base(arguments[0]) {
 	case "sh":
+		if strings.HasPrefix(arguments[2], "timeout ") { // Unlike the real workers, these need no work queue.
+			return nil
+		}
 		// Like a shell, replace "$NAME" with the variable. TestShellKeepsValues runs the command in a real shell.
 		return runSysdb(ctx, strings.Fields(os.ExpandEnv(strings.ReplaceAll(arguments[2], `"`, ""))))
 	case "chroma":

@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"io"
 	"maps"
+	"slices"
 	"strconv"
 
 	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
@@ -16,6 +17,7 @@ import (
 //
 //   - the label of the Chroma on each object, but not on Pod templates;
 //   - enableServiceLinks: false on Pod templates. Otherwise a Service named chroma sets CHROMA_PORT, which Chroma reads;
+//   - with an endpoint, no checksums in uploads;
 //   - checksums of the config file and of the credentials on Pod templates. Chroma reads both only when it starts;
 //   - on workloads and on the Job a hash of what the user decides, and a fingerprint of how this release of the function
 //     renders the version. A new release alone restarts nothing;
@@ -47,6 +49,7 @@ const VariableMaxFailures = "CHROMA_COMPACTION_SERVICE__COMPACTOR__MAX_FAILURE_C
 // addTo a Pod template. Config is the text of the container's config file, empty without one.
 func addTo(template *applycorev1.PodTemplateSpecApplyConfiguration, values Values, config string) {
 	template.Spec.WithEnableServiceLinks(false)
+	omitChecksums(&template.Spec.Containers[0])
 	checksums := map[string]string{AnnotationPostgresChecksum: values.Checksums.Postgres, AnnotationS3Checksum: values.Checksums.S3}
 	if config != "" {
 		sum := sha256.Sum256([]byte(config))
@@ -56,6 +59,14 @@ func addTo(template *applycorev1.PodTemplateSpecApplyConfiguration, values Value
 	template.WithAnnotations(checksums)
 	if values.Restart != "" {
 		template.WithAnnotations(map[string]string{v1alpha1.AnnotationRestart: values.Restart})
+	}
+}
+
+// omitChecksums for a store other than AWS. The SDK adds CRC32 to each upload by default, which several stores refuse.
+// The signature still covers the content. The sysdb's SDK is older, and adds none.
+func omitChecksums(container *applycorev1.ContainerApplyConfiguration) {
+	if slices.ContainsFunc(container.Env, func(v applycorev1.EnvVarApplyConfiguration) bool { return *v.Name == "AWS_ENDPOINT_URL" }) {
+		container.WithEnv(applycorev1.EnvVar().WithName("AWS_REQUEST_CHECKSUM_CALCULATION").WithValue("when_required"))
 	}
 }
 

@@ -124,9 +124,9 @@ const (
 	TierMigration
 	// TierSysDB needs Postgres migrated, and the bucket.
 	TierSysDB
-	// TierLog finds its members through the sysdb.
+	// TierLog is the log and the work queue, which need the sysdb. A compactor or fn-consumer exits without the work queue.
 	TierLog
-	// TierWorkers are query, compaction, garbage collector, work queue and fn-consumer.
+	// TierWorkers are query, compaction, garbage collector and fn-consumer.
 	TierWorkers
 	// TierFrontend answers clients, so it comes last.
 	TierFrontend

@@ -59,3 +59,7 @@
 - reason: By default, a compactor ignores a collection for good after five failures. An outage of the bucket causes them within a minute.
   objects: StatefulSet/compaction-service
   fields: [spec/template/spec/containers/0/env/CHROMA_COMPACTION_SERVICE__COMPACTOR__MAX_FAILURE_COUNT]
+
+- reason: Several stores refuse the checksums that the SDK for S3 adds to each upload.
+  objects: "*/*"
+  fields: [spec/template/spec/containers/0/env/AWS_REQUEST_CHECKSUM_CALCULATION]

@@ -18,7 +18,7 @@ import (
 func TestFieldsReachTheirPods(t *testing.T) {
 	const (
 		job     = "sysdb-migration-93652ec "
-		rust    = "rust-log-service query-service compaction-service garbage-collector work-queue-service fn-consumer"
+		rust    = "rust-log-service work-queue-service query-service compaction-service garbage-collector fn-consumer"
 		all     = job + "sysdb " + rust + " rust-frontend-service"
 		disk    = "distributed: {queryService: {resources: {requests: {ephemeral-storage: 10Gi}}}}"
 		keyless = "distributed: {objectStorage: {s3: {endpoint: 'https://s3'}}}"

@@ -5,6 +5,7 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
+	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
 	applymetav1 "k8s.io/client-go/applyconfigurations/meta/v1"
 	applynetworkingv1 "k8s.io/client-go/applyconfigurations/networking/v1"
 	applypolicyv1 "k8s.io/client-go/applyconfigurations/policy/v1"
@@ -62,6 +63,16 @@ func (v Version) onlyComponents() *applynetworkingv1.NetworkPolicySpecApplyConfi
 		WithPolicyTypes(networkingv1.PolicyTypeIngress).
 		WithIngress(applynetworkingv1.NetworkPolicyIngressRule().
 			WithFrom(applynetworkingv1.NetworkPolicyPeer().WithPodSelector(oneOf(all))))
+}
+
+// awaitWorkQueue for up to 30 seconds. A compactor and the fn-consumer exit if their first connection to it fails, and
+// a network needs a moment to admit a new Pod to ComponentsPolicy. In an image without these programs, it waits for nothing.
+func awaitWorkQueue(pod *applycorev1.PodSpecApplyConfiguration, namespace string) {
+	own := pod.Containers[0]
+	script := "timeout 30 bash -c 'until true >/dev/tcp/work-queue-service." + namespace + "/50051; do sleep 1; done'; exit 0"
+	pod.WithInitContainers(applycorev1.Container().WithName("await-work-queue").
+		WithImage(*own.Image).WithImagePullPolicy(*own.ImagePullPolicy).WithCommand("sh", "-c", script).
+		WithResources(own.Resources).WithSecurityContext(own.SecurityContext))
 }
 
 // Roles returns the roles of all objects that the version can have.

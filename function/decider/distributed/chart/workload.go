@@ -38,6 +38,7 @@ func (v Version) workload(from template, text json.RawMessage, config string, va
 		removeKeys(container)
 	}
 
+	isProtected := values.isProtected()
 	values = from.readPart(values)
 	wanted := values.Components[object.Component]
 	specified := wanted.Specified
@@ -69,6 +70,9 @@ func (v Version) workload(from template, text json.RawMessage, config string, va
 	values.Identity.addTo(template)
 	addTo(template, values, config)
 	addAuthorities(template.Spec, values)
+	if isProtected && (object.Component == CompactionService || object.Component == FnConsumer) {
+		awaitWorkQueue(template.Spec, values.Namespace)
+	}
 	if object.Component == Frontend && (values.isProtected() || values.HasGateway) {
 		asServer(template, values)
 	}

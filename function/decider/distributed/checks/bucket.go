@@ -16,6 +16,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/credentials"
 	"github.com/aws/aws-sdk-go-v2/service/s3"
 	"github.com/aws/smithy-go"
+	smithyhttp "github.com/aws/smithy-go/transport/http"
 
 	"github.com/function-chroma/function-chroma/function/decider/distributed"
 	"github.com/function-chroma/function-chroma/internal/finding"
@@ -56,7 +57,8 @@ func bucketFinding(ctx context.Context, through dialer, target distributed.Bucke
 			return finding.New(finding.VirtualHostNotResolvable, finding.Facts{"host": target.Bucket + "." + endpoint.Hostname()})
 		}
 	}
-	return finding.First(storeRefusal(target, err), connectionFailure(err), noConnection(err), failed(finding.Unreachable, "It does not answer like S3."))
+	return finding.First(unsupportedStore(err), storeRefusal(target, err), connectionFailure(err), noConnection(err),
+		failed(finding.Unreachable, "It does not answer like S3."))
 }
 
 func noConnection(err error) finding.Finding {
@@ -102,6 +104,20 @@ func (c *Checker) bucketRoots(private string) *x509.CertPool {
 	roots := cmp.Or(c.environment.Roots, system, x509.NewCertPool()).Clone()
 	roots.AppendCertsFromPEM([]byte(private))
 	return roots
+}
+
+// unsupportedStore comes first, because Google's refusal of the SDK's signature looks like that of a wrong key.
+func unsupportedStore(err error) finding.Finding {
+	refusal, refused := errors.AsType[smithy.APIError](err)
+	answer, answered := errors.AsType[*smithyhttp.ResponseError](err)
+	switch {
+	case !refused || !answered:
+	case refusal.ErrorCode() == "SignatureDoesNotMatch" && answer.Response.Header.Get("X-Guploader-Uploadid") != "":
+		return failed(finding.StoreUnsupported, "Google Cloud Storage refuses the requests of Chroma's sysdb, also with the right key.")
+	case answer.HTTPStatusCode() == http.StatusNotImplemented:
+		return failed(finding.StoreUnsupported, "The store lacks ListObjectsV2.")
+	}
+	return finding.Finding{}
 }
 
 // storeRefusal by the store itself.

@@ -197,11 +197,16 @@ func TestBucketStrangers(t *testing.T) {
 		"NoKey":        {reason: "the code tells more than the status", serve: refusal(http.StatusForbidden, "InvalidAccessKeyId"), want: finding.AuthenticationFailed},
 		"Forbidden":    {reason: "without a code the status counts", serve: func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusForbidden) }, want: finding.AccessDenied},
 		"Unauthorized": {reason: "a proxy in front of the store, perhaps", serve: func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusUnauthorized) }, want: finding.AuthenticationFailed},
-		"Busy":         {reason: "the store is not well", serve: refusal(http.StatusServiceUnavailable, "SlowDown"), want: finding.Unreachable},
-		"Page":         {reason: "a web server is no store", serve: func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "<html>"+banner+"</html>") }, want: finding.Unreachable},
-		"Empty":        {reason: "nor is one that says nothing", serve: func(http.ResponseWriter, *http.Request) {}, want: finding.Unreachable},
-		"NotFound":     {reason: "nor one without the path", serve: func(w http.ResponseWriter, r *http.Request) { http.NotFound(w, r) }, want: finding.Unreachable},
-		"Code":         {reason: "a code that S3 does not have is not told", serve: refusal(http.StatusTeapot, banner), want: finding.Unreachable},
+		"Google": {reason: "it refuses each signature of the SDK", serve: func(w http.ResponseWriter, r *http.Request) {
+			w.Header().Set("X-GUploader-UploadID", banner)
+			refusal(http.StatusForbidden, "SignatureDoesNotMatch")(w, r)
+		}, want: finding.StoreUnsupported},
+		"NoListing": {reason: "the sysdb lists the bucket at its start", serve: refusal(http.StatusNotImplemented, "NotImplemented"), want: finding.StoreUnsupported},
+		"Busy":      {reason: "the store is not well", serve: refusal(http.StatusServiceUnavailable, "SlowDown"), want: finding.Unreachable},
+		"Page":      {reason: "a web server is no store", serve: func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "<html>"+banner+"</html>") }, want: finding.Unreachable},
+		"Empty":     {reason: "nor is one that says nothing", serve: func(http.ResponseWriter, *http.Request) {}, want: finding.Unreachable},
+		"NotFound":  {reason: "nor one without the path", serve: func(w http.ResponseWriter, r *http.Request) { http.NotFound(w, r) }, want: finding.Unreachable},
+		"Code":      {reason: "a code that S3 does not have is not told", serve: refusal(http.StatusTeapot, banner), want: finding.Unreachable},
 		"Endless": {reason: "an answer without end is not waited for", serve: func(w http.ResponseWriter, _ *http.Request) {
 			_, _ = io.WriteString(w, "<ListBucketResult><Name>")
 			for part := strings.Repeat("a", 1<<16); ; {

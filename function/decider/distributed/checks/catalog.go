@@ -87,7 +87,7 @@ func (c *Checker) checkCatalog(ctx context.Context, through dialer, targets dist
 		}
 		catalog.Outdated, catalog.Lost, err = compare(ctx, conn, files, ids)
 		catalog.Compared = err == nil
-		standing, err = findStanding(ctx, conn, files, ids, c.environment.Now().Add(-longestStandstill))
+		catalog.Backlogs, standing, err = findBacklogs(ctx, conn, files, ids, c.environment.Now().Add(-longestStandstill))
 		catalog.BacklogsUnread = err != nil
 	}
 	if catalog.Stalled, err = readStalled(ctx, conn, standing); err != nil {

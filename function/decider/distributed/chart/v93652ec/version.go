@@ -57,7 +57,7 @@ var Version = sync.OnceValue(func() chart.Version {
 				Name: chart.GarbageCollector, Workload: "garbage-collector", Tier: chart.TierWorkers, Config: worker, Section: profile.GarbageCollector,
 				MemberList: "garbage-collection-service-memberlist",
 			},
-			{Name: chart.WorkQueue, Workload: "work-queue-service", Tier: chart.TierWorkers, Config: worker, Section: profile.WorkQueue},
+			{Name: chart.WorkQueue, Workload: "work-queue-service", Tier: chart.TierLog, Config: worker, Section: profile.WorkQueue},
 			{Name: chart.FnConsumer, Workload: "fn-consumer", Tier: chart.TierWorkers, Config: worker, Section: profile.FnConsumer},
 		},
 		Migration: chart.Migration{Latest: "20260810120000"},

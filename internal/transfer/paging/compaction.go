@@ -1,0 +1,56 @@
+package paging
+
+import (
+	"errors"
+
+	"github.com/function-chroma/function-chroma/internal/transfer"
+)
+
+// A Log counts the writes to a list, and those of them that are indexed. Distributed Chroma lists new records in the
+// order of their writes. A compaction shuffles those that it indexes, and they keep their new order from then on.
+type Log struct{ Written, Indexed int }
+
+// mostFruitless readings may lack items although nothing was indexed. A frontend sees a compaction some seconds late.
+const mostFruitless = 3
+
+// acrossCompactions reads the list until the readings together are complete. A further reading needs a compaction of
+// writes from before the first one, so this also ends while clients write.
+func (l List[T]) acrossCompactions() ([][]T, error) {
+	first, err := l.Log()
+	if errors.Is(err, errors.ErrUnsupported) {
+		only, err := l.read()
+		return only.pages, err
+	}
+	if err != nil {
+		return nil, err
+	}
+	all := &reading[T]{List: l, known: map[transfer.Key]struct{}{}}
+	for before, fruitless := first, 0; ; {
+		one, unread := l.read()
+		for _, page := range one.pages {
+			all.accept(page)
+		}
+		if unread != nil || len(one.pages) == 1 { // One page shows one moment.
+			return all.pages, unread
+		}
+		after, err := l.Log()
+		if err != nil || isComplete(first, before, after, len(all.known), one.counted) {
+			return all.pages, err
+		}
+		if after.Indexed == before.Indexed {
+			fruitless++
+		}
+		if before = after; fruitless == mostFruitless {
+			return all.pages, miscounted(one.counted)
+		}
+	}
+}
+
+// isComplete has the logs before the first reading, and around the last one. Without writes, the count is the proof.
+// With writes, no item from before the first reading may have moved during the last one.
+func isComplete(first, before, after Log, listed, counted int) bool {
+	if after.Written == first.Written {
+		return listed >= counted
+	}
+	return after.Indexed == before.Indexed || before.Indexed >= first.Written
+}

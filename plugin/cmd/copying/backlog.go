@@ -1,0 +1,41 @@
+package copying
+
+import (
+	"fmt"
+
+	"github.com/function-chroma/function-chroma/internal/transfer"
+	"github.com/function-chroma/function-chroma/internal/words"
+)
+
+// Below shortBacklog, the writes that are not indexed hardly slow down the reads of a copy.
+const shortBacklog = 1000
+
+// longestBacklog returns nil if the target has none.
+func longestBacklog(report transfer.Report) (in *transfer.Path, writes int) {
+	for _, c := range report.Collections {
+		if c.Backlog != nil && (in == nil || *c.Backlog > writes) {
+			in, writes = &c.Target, *c.Backlog
+		}
+	}
+	return in, writes
+}
+
+// backlog says when the writers of a live move should pause.
+func backlog(report transfer.Report) []string {
+	in, writes := longestBacklog(report)
+	if in == nil {
+		return nil
+	}
+	found := fmt.Sprintf("The longest backlog of the target has %s, in %q.", words.Count(writes, "write"), in.Short())
+	switch {
+	case writes >= shortBacklog:
+		return []string{
+			found + " Each read is slower until they are indexed.",
+			"If clients still write to the source, let them. Repeat the copy until the backlog is below " +
+				words.Number(shortBacklog) + ".",
+		}
+	case !report.Applied || !report.Complete():
+		return []string{found}
+	}
+	return []string{found, "If clients still write to the source, pause them now, and copy a last time."}
+}

@@ -1,0 +1,157 @@
+//go:build e2e && linux
+
+package e2e
+
+import (
+	"io"
+	"net/http"
+	"net/http/httputil"
+	"net/url"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/function-chroma/function-chroma/internal/transfer"
+	"github.com/function-chroma/function-chroma/internal/transfer/archive"
+	"github.com/function-chroma/function-chroma/internal/transfer/chromaapi"
+	"github.com/function-chroma/function-chroma/test/support/sample"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
+)
+
+// TestDistributedServersReorder lets a compaction end between the pages of a listing. Its store refuses checksums.
+func TestDistributedServersReorder(t *testing.T) {
+	in, file := newSmallInstallation(t)
+	endpoint, refused := in.refuseChecksums()
+	in.createBackupSecret()
+	in.apply(file.With("spec.distributed.objectStorage.s3.endpoint", endpoint).With("spec.backup", map[string]any{
+		"schedule": "0 3 1 1 *", "restoreOnCreate": true, "repositorySecret": map[string]any{"name": "demo-backup"},
+	}))
+	in.waitSettled(8 * time.Minute)
+	in.wantCalmStart()
+
+	// The first page ends among the records of the next compaction, and the second one covers only a part of them.
+	const indexed, total = 3000, 17_000
+	for _, seesLog := range []bool{false, true} {
+		collection := in.collection("moving")
+		vectors := sample.Embeddings(4)
+		in.fill(in.admin(), collection, 0, indexed, 0, vectors)
+		in.waitIndexed(collection)
+		in.fill(in.admin(), collection, indexed, total, 0, vectors)
+		transport := &compacting{in: in, seesLog: seesLog}
+		server := chromaapi.New(chromaapi.Config{URL: "http://" + in.addressOf("rust-frontend-service") + ":8000", Transport: transport})
+		forks := chromaapi.Forks{Server: server, Warn: func(err error) { t.Error(err) }}
+		if !seesLog { // The control shows that Chroma reorders.
+			if listed := in.listOnce(forks); listed == total {
+				t.Errorf("one reading has all %d records, so the test proves nothing", total)
+			} else {
+				t.Logf("one reading lacks %d of %d records", total-listed, total)
+			}
+		} else {
+			saved, err := archive.Save(t.Context(), forks, t.TempDir(), nil)
+			if got := saved.Report.Total(); err != nil || got.Written != total || got.Records != total || len(saved.Incomplete) > 0 {
+				t.Errorf("want a backup of %d records, got %+v, %v and the error %v", total, got, saved.Incomplete, err)
+			}
+		}
+		if !transport.hasWaited.Load() {
+			t.Error("no compaction has ended during the listing")
+		}
+		in.must(in.admin().DeleteCollection(t.Context(), "moving"))
+	}
+	if uploads := refused(); len(uploads) > 0 {
+		t.Errorf("uploads with a checksum: %v", uploads)
+	}
+}
+
+// wantCalmStart fails if a container has ended, or Crossplane has given up on a reconciliation.
+func (in *installation) wantCalmStart() {
+	in.Helper()
+	ends := in.kubectl("get", "pods", "-l", "app", "-o", `jsonpath={range .items[*]}{.metadata.name} {..lastState}{"\n"}{end}`)
+	if events := in.kubectl("get", "events", "--field-selector=type=Warning"); strings.Contains(ends, "terminated") || strings.Contains(events, "stabilize") {
+		in.Errorf("want a calm start, got:\n%s\n%s", ends, events)
+	}
+}
+
+func (in *installation) fill(server *client.Client, collection string, from, total, textSize int, vectors func() []float32) {
+	in.Helper()
+	for first := from; first < total; first += 1000 {
+		in.must(server.Add(in.Context(), collection, chunks(first, min(1000, total-first), textSize, vectors)))
+	}
+}
+
+// listOnce counts the IDs of the only collection.
+func (in *installation) listOnce(source transfer.Source) (listed int) {
+	catalog, err := source.Catalog(in.Context(), transfer.Selection{})
+	in.must(err)
+	reader, err := source.Read(in.Context(), catalog.Collections[0])
+	in.must(err)
+	defer reader.Close(in.Context())
+	in.must(reader.IDs(in.Context(), func(ids []string) error { listed += len(ids); return nil }))
+	return listed
+}
+
+// A compacting transport holds the first page of IDs back until its collection has had a compaction.
+type compacting struct {
+	in        *installation
+	seesLog   bool
+	hasWaited atomic.Bool
+}
+
+func (c *compacting) RoundTrip(request *http.Request) (*http.Response, error) {
+	if !c.seesLog && strings.HasSuffix(request.URL.Path, "/indexing_status") {
+		return &http.Response{StatusCode: http.StatusNotFound, Body: http.NoBody}, nil
+	}
+	isPage := false
+	if request.GetBody != nil {
+		body, _ := request.GetBody()
+		text, _ := io.ReadAll(body)
+		isPage = strings.Contains(string(text), `"limit":10000`)
+	}
+	if !isPage || c.hasWaited.Load() {
+		return c.in.node.Transport().RoundTrip(request)
+	}
+	parts := strings.Split(request.URL.Path, "/")
+	collection := parts[len(parts)-2]
+	before := c.in.progress(collection)
+	response, err := c.in.node.Transport().RoundTrip(request)
+	if err != nil || before.Indexed == before.Total {
+		return response, err
+	}
+	page, err := io.ReadAll(response.Body)
+	response.Body = io.NopCloser(strings.NewReader(string(page)))
+	c.in.wait("a compaction", 5*time.Minute, eachSecond(func() (string, bool) { return "", c.in.progress(collection).Indexed > before.Indexed }))
+	c.hasWaited.Store(true)
+	return response, err
+}
+
+// refuseChecksums puts a proxy before the store that refuses uploads with a checksum, as older stores do.
+func (in *installation) refuseChecksums() (endpoint string, refused func() []string) {
+	listener, err := in.node.ListenForPods(in.Context())
+	in.must(err)
+	store, _ := url.Parse(storeEndpoint)
+	forward := &httputil.ReverseProxy{Transport: in.node.Transport(), Rewrite: func(r *httputil.ProxyRequest) {
+		r.Out.URL.Scheme, r.Out.URL.Host, r.Out.URL.RawQuery = store.Scheme, store.Host, r.In.URL.RawQuery
+	}}
+	uploads := make(chan string, 10)
+	server := &http.Server{ReadHeaderTimeout: time.Minute, Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		headers := []string{"X-Amz-Sdk-Checksum-Algorithm", "X-Amz-Checksum-Crc32", "X-Amz-Trailer"}
+		if r.Method != http.MethodPut || !slices.ContainsFunc(headers, func(name string) bool { return r.Header.Get(name) != "" }) {
+			forward.ServeHTTP(w, r)
+			return
+		}
+		select {
+		case uploads <- r.URL.Path:
+		default:
+		}
+		http.Error(w, "<Error><Code>XAmzContentSHA256Mismatch</Code></Error>", http.StatusBadRequest)
+	})}
+	go server.Serve(listener)
+	in.Cleanup(func() { server.Close() })
+	return "http://" + listener.Addr().String(), func() (paths []string) {
+		for range len(uploads) {
+			paths = append(paths, <-uploads)
+		}
+		return paths
+	}
+}
