@@ -72,10 +72,13 @@ spec:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
             - {topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: compaction-service}}}
-      resources:
-        limits:
+      resources: # What kubectl chroma create gives 500,000 vectors with 384 dimensions, and more CPU.
+        requests:
           cpu: "2"
-          memory: 8Gi
+          memory: 12800Mi
+        limits:
+          cpu: "4"
+          memory: 25Gi
     fnConsumer:
       nodeSelector:
         pool: background

@@ -9,7 +9,7 @@ metadata:
 spec:
   mode: distributed
   distributed:
-    version: 93652ec
+    version: 52ce844
     profile: Production
     postgres:
       host: postgres
@@ -36,9 +36,15 @@ spec:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
             - {topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: query-service}}}
+      resources:
+        requests: {cpu: 250m, memory: 1Gi}
+        limits: {memory: 2Gi}
     compactionService:
       replicas: 2
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
             - {topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: compaction-service}}}
+      resources: # What kubectl chroma create gives 100,000 vectors with 384 dimensions.
+        requests: {cpu: 500m, memory: 3Gi}
+        limits: {memory: 6Gi}

@@ -5580,7 +5580,7 @@ spec:
               exactSearch:
                 description: |-
                   ExactSearch lets the agent answer a search whose filter has few matches, like the chunks of one file. That is much
-                  faster in a large collection, and misses no neighbor. It needs access. A change restarts the server.
+                  faster in a large collection, and such an answer misses no neighbor. It needs access. A change restarts the server.
                 type: boolean
               gateway:
                 description: Gateway holds the requests of clients while the server

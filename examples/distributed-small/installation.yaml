@@ -17,7 +17,7 @@ spec:
     tokensSecret: {name: chroma-tokens}
   gateway: {}
   distributed:
-    version: "93652ec"
+    version: "52ce844"
     profile: Production
     postgres:
       host: postgres
@@ -29,8 +29,9 @@ spec:
         bucket: chroma-storage
         credentialsSecret: {name: chroma-storage}
     # With these requests, all fits on a node with two cores. It does not survive the loss of a Node, as lint says.
-    queryService: {replicas: 2, resources: {requests: {cpu: 20m}}}
-    compactionService: {replicas: 1, resources: {requests: {cpu: 20m}}}
+    # The limits are what kubectl chroma create gives 20,000 vectors with 384 dimensions.
+    queryService: {replicas: 2, resources: {requests: {cpu: 20m}, limits: {memory: 2Gi}}}
+    compactionService: {replicas: 1, resources: {requests: {cpu: 20m}, limits: {memory: 2Gi}}}
     logService: {resources: {requests: {cpu: 20m}}}
     garbageCollector: {resources: {requests: {cpu: 10m}}}
     workQueue: {resources: {requests: {cpu: 10m}}}

@@ -123,9 +123,9 @@ func (in *installation) loseCompactor() {
 	in.kubectl("wait", "chroma/demo", "--for=condition=Indexing", "--timeout=3m")
 }
 
-// sizeCompactor like the large example. The guide says that the chart's limits are too low for 100,000 records.
+// sizeCompactor like the example. The guide says that the chart's limits are too low for 100,000 records.
 func (in *installation) sizeCompactor() {
-	limits, err := json.Marshal(in.readValues("examples/distributed-sized.yaml").At("spec.distributed.compactionService.resources.limits"))
+	limits, err := json.Marshal(in.readValues("examples/distributed.yaml").At("spec.distributed.compactionService.resources.limits"))
 	in.must(err)
 	in.kubectl("patch", "chroma/demo", "--type=merge", "-p", fmt.Sprintf(`{"spec": {"distributed": {"compactionService": {"resources": {"limits": %s}}}}}`, limits))
 	in.waitSettled(5 * time.Minute)

@@ -65,8 +65,9 @@ func TestDistributedExample(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	version, _ := distributed.Version(string(regexp.MustCompile(`version: "(\w+)"`).FindSubmatch(text)[1]))
-	in.copyImages(version.Images("chromadb")...)
+	text = regexp.MustCompile(`version: "\w+"`).ReplaceAll(text, []byte(`version: "`+in.pushChromaImages().Commit+`"`))
+	file = filepath.Join(t.TempDir(), "installation.yaml")
+	in.must(os.WriteFile(file, text, 0o600))
 	for _, found := range regexp.MustCompile(`image: docker.io/(\S+)`).FindAllSubmatch(text, -1) {
 		in.copyImages(string(found[1]))
 	}
