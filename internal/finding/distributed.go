@@ -26,7 +26,7 @@ func Distributed() []Entry {
 		"compactionService", `{"limits":{"cpu":"2"}}`).when(LowCPULimit).
 		inGeneral("To raise a low CPU limit of the compactors, which restarts them")
 	moreCPURequest := patchResources("The compactors request <cpu> of CPU, which is little on a busy Node. "+
-		"To request a core, if their Nodes have one free", "compactionService", `{"requests":{"cpu":"1"}}`).when(LowCPURequest).
+		"If their Nodes have a core free, you can request it, which restarts them", "compactionService", `{"requests":{"cpu":"1"}}`).when(LowCPURequest).
 		inGeneral("To let the compactors request a core, if their Nodes are busy and have one free")
 	return append([]Entry{
 		good(ComponentsReady, on(ServerReady), "All components are ready.",

@@ -13,9 +13,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/function-chroma/function-chroma/internal/transfer"
 	"github.com/function-chroma/function-chroma/internal/transfer/archive"
 	"github.com/function-chroma/function-chroma/internal/transfer/chromaapi"
+	"github.com/function-chroma/function-chroma/internal/transfer/paging"
 	"github.com/function-chroma/function-chroma/test/support/sample"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
@@ -33,28 +33,13 @@ func TestDistributedServersReorder(t *testing.T) {
 
 	// The first page ends among the records of the next compaction, and the second one covers only a part of them.
 	const indexed, total = 3000, 17_000
-	for _, seesLog := range []bool{false, true} {
-		collection := in.collection("moving")
-		vectors := sample.Embeddings(4)
+	for _, list := range []func(*compacting, string, int){in.missRecords, in.saveAll} {
+		collection, vectors := in.collection("moving"), sample.Embeddings(4)
 		in.fill(in.admin(), collection, 0, indexed, 0, vectors)
 		in.waitIndexed(collection)
 		in.fill(in.admin(), collection, indexed, total, 0, vectors)
-		transport := &compacting{in: in, seesLog: seesLog}
-		server := chromaapi.New(chromaapi.Config{URL: "http://" + in.addressOf("rust-frontend-service") + ":8000", Transport: transport})
-		forks := chromaapi.Forks{Server: server, Warn: func(err error) { t.Error(err) }}
-		if !seesLog { // The control shows that Chroma reorders.
-			if listed := in.listOnce(forks); listed == total {
-				t.Errorf("one reading has all %d records, so the test proves nothing", total)
-			} else {
-				t.Logf("one reading lacks %d of %d records", total-listed, total)
-			}
-		} else {
-			saved, err := archive.Save(t.Context(), forks, t.TempDir(), nil)
-			if got := saved.Report.Total(); err != nil || got.Written != total || got.Records != total || len(saved.Incomplete) > 0 {
-				t.Errorf("want a backup of %d records, got %+v, %v and the error %v", total, got, saved.Incomplete, err)
-			}
-		}
-		if !transport.hasWaited.Load() {
+		transport := &compacting{in: in}
+		if list(transport, collection, total); !transport.hasWaited.Load() {
 			t.Error("no compaction has ended during the listing")
 		}
 		in.must(in.admin().DeleteCollection(t.Context(), "moving"))
@@ -80,28 +65,41 @@ func (in *installation) fill(server *client.Client, collection string, from, tot
 	}
 }
 
-// listOnce counts the IDs of the only collection.
-func (in *installation) listOnce(source transfer.Source) (listed int) {
-	catalog, err := source.Catalog(in.Context(), transfer.Selection{})
+// missRecords is the control, which shows that Chroma reorders.
+func (in *installation) missRecords(transport *compacting, collection string, total int) {
+	server := client.NewVia("http://"+in.addressOf("rust-frontend-service")+":8000", &http.Client{Transport: transport})
+	pages, err := paging.List[string]{
+		Size: 10_000, ID: func(id string) string { return id }, Count: func() (int, error) { return total, nil },
+		Fetch: func(offset, limit int) ([]string, error) {
+			var page client.Records
+			ask := map[string]any{"include": []string{}, "offset": offset, "limit": limit}
+			err := server.Call(in.Context(), http.MethodPost, recordsPath(collection, "get"), ask, &page)
+			return page.IDs, err
+		},
+	}.Pages()
 	in.must(err)
-	reader, err := source.Read(in.Context(), catalog.Collections[0])
-	in.must(err)
-	defer reader.Close(in.Context())
-	in.must(reader.IDs(in.Context(), func(ids []string) error { listed += len(ids); return nil }))
-	return listed
+	missed := total - len(slices.Concat(pages...))
+	if in.Logf("one reading lacks %d of %d records", missed, total); missed == 0 {
+		in.Error("the test proves nothing")
+	}
+}
+
+// saveAll as a backup does.
+func (in *installation) saveAll(transport *compacting, _ string, total int) {
+	server := chromaapi.New(chromaapi.Config{URL: "http://" + in.addressOf("rust-frontend-service") + ":8000", Transport: transport})
+	saved, err := archive.Save(in.Context(), chromaapi.Forks{Server: server, Warn: func(err error) { in.Error(err) }}, in.TempDir(), nil)
+	if got := saved.Report.Total(); err != nil || got.Written != total || got.Records != total || len(saved.Incomplete) > 0 {
+		in.Errorf("want a backup of %d records, got %+v, %v and the error %v", total, got, saved.Incomplete, err)
+	}
 }
 
 // A compacting transport holds the first page of IDs back until its collection has had a compaction.
 type compacting struct {
 	in        *installation
-	seesLog   bool
 	hasWaited atomic.Bool
 }
 
 func (c *compacting) RoundTrip(request *http.Request) (*http.Response, error) {
-	if !c.seesLog && strings.HasSuffix(request.URL.Path, "/indexing_status") {
-		return &http.Response{StatusCode: http.StatusNotFound, Body: http.NoBody}, nil
-	}
 	isPage := false
 	if request.GetBody != nil {
 		body, _ := request.GetBody()

@@ -83,8 +83,8 @@ func (s system) requirements() map[string]reconcile.Requirement {
 	return out
 }
 
-// nodeQuestions has the Nodes of all Pods of a component that is not ready. Crossplane reads the Pods again for each call, and gives up
-// after six calls with other questions. So the questions must not follow the readiness of Pods that are starting.
+// nodeQuestions has the Nodes of all Pods of a component that is not ready. Crossplane reads the Pods again for
+// each call, and fails if the questions still change after six calls. So they must not follow each Pod's readiness.
 func (w world) nodeQuestions() map[string]reconcile.Requirement {
 	questions := nodes.Questions(w.unreadyPods()...)
 	for component, observed := range w.workloads {

@@ -70,7 +70,8 @@ func (r records) IDs(ctx context.Context, page func([]string) error) error {
 		Size: 1 << 19, Fit: idsOfPage, ID: func(id string) string { return id }, Count: func() (int, error) { return r.count(ctx) },
 	}
 	if r.can.distributed() { // It seeks, but reads whole records.
-		ids.Size, ids.Log = 10_000, func() (paging.Log, error) { return r.log(ctx) }
+		ids.Size, ids.Lag = 10_000, frontendCache
+		ids.Log = func() (paging.Log, error) { log, _, err := r.log(ctx); return log, err }
 	}
 	ids.Fetch = func(offset, limit int) ([]string, error) {
 		ask := post(r.path+"/get", map[string]any{"include": []string{}, "offset": offset, "limit": limit})
@@ -142,7 +143,7 @@ func (r records) Replace(ctx context.Context, changes []transfer.Change) error {
 	return r.afterCompactor(ctx, shrinking, func() error {
 		// An interruption or a wait between these two requests would leave the records missing.
 		ctx := context.WithoutCancel(ctx)
-		if err := r.Delete(ctx, ids); err != nil {
+		if err := r.deleteNow(ctx, ids); err != nil {
 			return err
 		}
 		return r.writeNow(ctx, "/upsert", shrinking)
@@ -150,6 +151,16 @@ func (r records) Replace(ctx context.Context, changes []transfer.Change) error {
 }
 
 func (r records) Delete(ctx context.Context, ids []string) error {
+	r.server.admitting.Lock()
+	err := r.pace(ctx, len(ids))
+	r.server.admitting.Unlock()
+	if err != nil {
+		return err
+	}
+	return r.deleteNow(ctx, ids)
+}
+
+func (r records) deleteNow(ctx context.Context, ids []string) error {
 	if len(ids) == 0 {
 		return nil // Some versions would delete all records.
 	}

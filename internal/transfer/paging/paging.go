@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/function-chroma/function-chroma/internal/transfer"
 )
@@ -24,8 +25,10 @@ type List[T any] struct {
 	// Count tells the last page from one that the server has cut. Nil: a short page is the last.
 	Count func() (int, error)
 	// Log is for a server that reorders new items when it indexes them. It needs Count, and can be nil.
-	// It returns errors.ErrUnsupported if the server has no such route.
+	// If it always returns zero, only the count proves the listing.
 	Log func() (Log, error)
+	// Lag is how long an answer can ignore a compaction.
+	Lag time.Duration
 }
 
 // Pages returns each item once, in the order of the list. Without an error, they include each item that existed all

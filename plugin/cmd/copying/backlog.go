@@ -27,15 +27,18 @@ func backlog(report transfer.Report) []string {
 		return nil
 	}
 	found := fmt.Sprintf("The longest backlog of the target has %s, in %q.", words.Count(writes, "write"), in.Short())
-	switch {
+	switch sum := report.Total(); {
 	case writes >= shortBacklog:
 		return []string{
 			found + " Each read is slower until they are indexed.",
-			"If clients still write to the source, let them. Repeat the copy until the backlog is below " +
+			"If clients still write to the source, do not pause them yet. Wait until --dry-run shows a backlog below " +
 				words.Number(shortBacklog) + ".",
+			"If the backlog does not shrink, kubectl chroma status says why.",
 		}
-	case !report.Applied || !report.Complete():
+	case !report.Complete():
 		return []string{found}
+	case !report.Applied && sum.Missing+sum.Different+sum.Surplus >= shortBacklog:
+		return []string{found, "If clients still write to the source, copy once more before you pause them."}
 	}
 	return []string{found, "If clients still write to the source, pause them now, and copy a last time."}
 }

@@ -37,8 +37,11 @@ func parsePostgres(text string) (fields, error) {
 	}
 	parameters := address.Query()
 	postgres := fields{"host": address.Hostname(), "sslMode": cmp.Or(parameters.Get("sslmode"), "require")}
-	if parameters.Del("sslmode"); address.User != nil || len(parameters) > 0 {
-		return nil, errors.New("--postgres may have only a host, a port, a database and sslmode. The credentials belong in a Secret")
+	if address.User != nil || parameters.Has("password") {
+		return nil, errors.New("--postgres has credentials, which belong in a Secret")
+	}
+	if parameters.Del("sslmode"); len(parameters) > 0 {
+		return nil, errors.New("--postgres has a parameter that Chroma cannot use: keep only sslmode")
 	}
 	if port, err := strconv.ParseInt(address.Port(), 10, 64); err == nil {
 		postgres["port"] = port
@@ -53,6 +56,9 @@ func (s stores) validate() error {
 	_, err := parsePostgres(s.postgres)
 	if s.postgres == "" || s.bucket == "" {
 		err = errors.New("--mode distributed needs --postgres and --bucket")
+	}
+	if strings.Contains(s.endpoint, "storage.googleapis.com") {
+		err = errors.Join(err, errors.New("--s3-endpoint is Google Cloud Storage, which distributed Chroma does not support"))
 	}
 	if strings.Contains(s.endpoint, "@") {
 		err = errors.Join(err, errors.New("--s3-endpoint has credentials, which belong in a Secret"))
@@ -121,13 +127,16 @@ func (w wish) distributedSpec() fields {
 }
 
 func (w wish) distributedNotes() []string {
+	const largeNode = 256 // GiB
 	notes := []string{"this Chroma needs two Nodes with AVX-512, and the Secrets " + w.postgresSecret() + " and " + w.storageSecret()}
 	const beyond = "the sizes go beyond what was measured, which is one collection of 100,000 vectors with 384 dimensions. " +
 		"Watch kubectl chroma status during the first import"
 	switch d := w.data; {
 	case d.vectors == 0:
 		return append(notes, "the sizes are for 100,000 vectors with 384 dimensions. For others, use --vectors and --dimension")
-	case d.collection().CompactorLimit(d.collections) > measured.collection().CompactorLimit(1):
+	case d.collection().CompactorLimit(d.collections) > largeNode:
+		return append(notes, beyond, "few Nodes have the memory for these compactors, which hold a whole collection in it")
+	case d.vectors > measured.vectors, d.dimension > measured.dimension, d.documentBytes > measured.documentBytes, d.collections > 1:
 		return append(notes, beyond)
 	}
 	return notes

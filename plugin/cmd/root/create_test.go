@@ -72,6 +72,8 @@ func TestCreateRefusesFlags(t *testing.T) {
 		"a " + distributedStores + " --postgres u:SECRET@db": "belong in a Secret", "a " + distributedStores + " --postgres db?password=SECRET": "belong in a Secret",
 		"a " + distributedStores + " --postgres db:x": "neither a host", "a " + distributedStores + " --postgres db?sslmode=often": "--postgres",
 		"a " + distributedStores + " --bucket A_B": "--bucket", "a " + distributedStores + " --s3-endpoint http://u:SECRET@s3": "belong in a Secret",
+		"a " + distributedStores + " --s3-endpoint https://storage.googleapis.com": "does not support",
+		"a " + distributedStores + " --postgres db?channel_binding=require":        "keep only sslmode",
 		"a --document-bytes 5": "needs --vectors", "a --dry-run client": "needs --apply",
 	} {
 		got := fixture.Run(t, nil, "", strings.Fields("create "+args)...)

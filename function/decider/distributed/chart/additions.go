@@ -65,7 +65,10 @@ func addTo(template *applycorev1.PodTemplateSpecApplyConfiguration, values Value
 // omitChecksums for a store other than AWS. The SDK adds CRC32 to each upload by default, which several stores refuse.
 // The signature still covers the content. The sysdb's SDK is older, and adds none.
 func omitChecksums(container *applycorev1.ContainerApplyConfiguration) {
-	if slices.ContainsFunc(container.Env, func(v applycorev1.EnvVarApplyConfiguration) bool { return *v.Name == "AWS_ENDPOINT_URL" }) {
+	isEndpoint := func(v applycorev1.EnvVarApplyConfiguration) bool {
+		return *v.Name == "AWS_ENDPOINT_URL" || *v.Name == "AWS_ENDPOINT_URL_S3"
+	}
+	if slices.ContainsFunc(container.Env, isEndpoint) {
 		container.WithEnv(applycorev1.EnvVar().WithName("AWS_REQUEST_CHECKSUM_CALCULATION").WithValue("when_required"))
 	}
 }
