@@ -75,10 +75,10 @@ spec:
       resources: # What kubectl chroma create gives 500,000 vectors with 384 dimensions, and more CPU.
         requests:
           cpu: "2"
-          memory: 12800Mi
+          memory: 14Gi
         limits:
           cpu: "4"
-          memory: 25Gi
+          memory: 28Gi
     fnConsumer:
       nodeSelector:
         pool: background

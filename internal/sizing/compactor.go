@@ -10,9 +10,12 @@ import (
 // A compactor of distributed Chroma rewrites nearly the whole index of a collection in each compaction, and holds it in
 // memory meanwhile. That index has each vector up to eight times. These are bytes, which TestDistributedMove measures.
 const (
-	compactorMemory                        = 500_000_000
+	compactorMemory                        = 200_000_000
 	compactionOfNumber, compactionOfLetter = 40, 10
 )
+
+// The profile gives this share of the limit to the cache of blocks. The same share again is the reserve.
+const cacheShare = 0.15
 
 // UsualDocument has this many bytes.
 const UsualDocument = 500
@@ -20,7 +23,7 @@ const UsualDocument = 500
 // A Collection of distributed Chroma.
 type Collection struct{ Records, Dimension, DocumentBytes int64 }
 
-// compactions returns the bytes that a compactor needs for several such collections at a time, without a reserve.
+// compactions returns the bytes that a compactor needs for several such collections at a time, without its cache.
 func (c Collection) compactions(count int64) float64 {
 	record := c.Dimension*compactionOfNumber + c.DocumentBytes*compactionOfLetter
 	return compactorMemory + float64(count)*float64(c.Records)*float64(record)
@@ -30,12 +33,12 @@ func (c Collection) compactions(count int64) float64 {
 func (c Collection) CompactorLimit(count int64) int64 {
 	const mostJobs = 50
 	// A backup reads from a fork, which is compacted like a further collection.
-	return int64(math.Ceil(c.compactions(min(count, mostJobs)+1) / SafeShare / (1 << 30)))
+	return int64(math.Ceil(c.compactions(min(count, mostJobs)+1) / (1 - 2*cacheShare) / (1 << 30)))
 }
 
 // CompactorWarning says that the collection is too large for a limit. Empty: it is not, or the limit is 0.
 func (c Collection) CompactorWarning(limit int64) string {
-	needed := int64(c.compactions(1))
+	needed := int64(c.compactions(1) / (1 - cacheShare))
 	if limit == 0 || c.Records == 0 || needed <= limit {
 		return ""
 	}

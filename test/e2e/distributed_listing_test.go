@@ -20,7 +20,8 @@ import (
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
 
-// TestDistributedServersReorder lets a compaction end between the pages of a listing. Its store refuses checksums.
+// TestDistributedServersReorder lets a compaction end between the pages of a listing, and then overloads the compactor.
+// Its store refuses checksums.
 func TestDistributedServersReorder(t *testing.T) {
 	in, file := newSmallInstallation(t)
 	endpoint, refused := in.refuseChecksums()
@@ -47,6 +48,36 @@ func TestDistributedServersReorder(t *testing.T) {
 	if uploads := refused(); len(uploads) > 0 {
 		t.Errorf("uploads with a checksum: %v", uploads)
 	}
+	in.overload()
+}
+
+// overload the compactor with an import, and then with a limit that is too low.
+func (in *installation) overload() {
+	in.fill(in.admin(), in.collection("small"), 0, 10, 0, sample.Embeddings(4))
+	in.chromaCommand(fine, "backup", "create", "demo", "--wait")
+	in.fill(in.admin(), in.collection("imported"), 0, 50_000, 100, sample.Embeddings(64))
+	in.waitCondition("demo", "Indexing", "False", "BacklogLarge")
+	output := in.chromaCommand(fine, "status", "demo")
+	in.Log(output)
+	in.says(output, "Clients write faster", "in imported", `{"limits":{"cpu":"2"}}`)
+
+	in.kubectl("patch", "chroma/demo", "--type=merge", "-p",
+		`{"spec": {"distributed": {"compactionService": {"resources": {"limits": {"memory": "100Mi"}}}}}}`)
+	in.kubectl("wait", "chroma/demo", "--for=condition=CapacityAvailable=False", "--timeout=4m")
+	in.says(in.waitCondition("demo", "CapacityAvailable", "False", "ComponentKilled"), "compaction-service-0", `{"memory":"200Mi"}`)
+	in.must(in.admin().DeleteCollection(in.Context(), "imported"))
+	in.waitSettled(5 * time.Minute)
+	output = in.chromaCommand(fine, "status", "demo")
+	in.Log(output)
+	in.says(output, "ran out of memory", `{"memory":"200Mi"}`)
+
+	const warning = "warning: \"small\": The compactors of the target need"
+	in.says(in.chromaCommand(fine, "copy", "demo", "demo", "--collection=small", "--to-collection=copied"), warning)
+	in.says(in.chromaCommand(fine, "restore", "latest", "--into=demo", "--collection=small", "--to-collection=restored"), warning)
+
+	in.kubectl("patch", "chroma/demo", "--type=merge", "-p", // As status advises.
+		`{"spec":{"distributed":{"compactionService":{"resources":{"limits":{"memory":"200Mi"}}}}}}`)
+	in.kubectl("wait", "chroma/demo", "--for=condition=CapacityAvailable", "--timeout=4m")
 }
 
 // wantCalmStart fails if a container has ended, or Crossplane has given up on a reconciliation.

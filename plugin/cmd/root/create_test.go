@@ -71,7 +71,7 @@ func TestCreateRefusesFlags(t *testing.T) {
 		"a " + distributedStores + " --size 1Gi": "needs --mode single-node", "a " + distributedStores + " --image 1.5.9": "--image",
 		"a " + distributedStores + " --postgres u:SECRET@db": "belong in a Secret", "a " + distributedStores + " --postgres db?password=SECRET": "belong in a Secret",
 		"a " + distributedStores + " --postgres db:x": "neither a host", "a " + distributedStores + " --postgres db?sslmode=often": "--postgres",
-		"a " + distributedStores + " --bucket A_B": "--bucket", "a " + distributedStores + " --s3-endpoint http://u:SECRET@s3": "belong in a Secret",
+		"a " + distributedStores + " --bucket a/b": "--bucket", "a " + distributedStores + " --s3-endpoint http://u:SECRET@s3": "belong in a Secret",
 		"a " + distributedStores + " --s3-endpoint https://storage.googleapis.com": "does not support",
 		"a " + distributedStores + " --postgres db?channel_binding=require":        "keep only sslmode",
 		"a --document-bytes 5": "needs --vectors", "a --dry-run client": "needs --apply",

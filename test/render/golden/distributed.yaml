@@ -43,7 +43,7 @@ status:
     status: Unknown
     type: ObjectStorageReady
   - lastTransitionTime: "2024-01-01T00:00:00Z"
-    message: Postgres is not migrated to version 93652ec yet.
+    message: Postgres is not migrated to version 52ce844 yet.
     reason: MigrationPending
     status: "False"
     type: Migrated
@@ -59,7 +59,7 @@ status:
     status: "False"
     type: ResetAllowed
   - lastTransitionTime: "2024-01-01T00:00:00Z"
-    message: The objects of version 93652ec match Chroma's chart 0.1.92.
+    message: The objects of version 52ce844 match Chroma's chart 0.1.94.
     reason: Compared
     status: "True"
     type: ChartVerified

@@ -8,9 +8,10 @@ configmap/work-queue-service-config
 deployment.apps/fn-consumer
 deployment.apps/rust-frontend-service
 deployment.apps/sysdb
-job.batch/sysdb-migration-93652ec
+job.batch/sysdb-migration-52ce844
 networkpolicy.networking.k8s.io/chroma-components
 object.kubernetes.m.crossplane.io/compaction-service-memberlist
+object.kubernetes.m.crossplane.io/fn-consumer-memberlist
 object.kubernetes.m.crossplane.io/garbage-collection-service-memberlist
 object.kubernetes.m.crossplane.io/query-service-memberlist
 object.kubernetes.m.crossplane.io/rust-log-service-memberlist
@@ -18,6 +19,8 @@ poddisruptionbudget.policy/compaction-service
 poddisruptionbudget.policy/query-service
 poddisruptionbudget.policy/rust-log-service
 role.rbac.authorization.k8s.io/compaction-service-memberlist-readerwriter
+role.rbac.authorization.k8s.io/fn-consumer-memberlist-reader
+role.rbac.authorization.k8s.io/fn-consumer-memberlist-writer
 role.rbac.authorization.k8s.io/garbage-collection-service-memberlist-readerwriter
 role.rbac.authorization.k8s.io/lease-watcher
 role.rbac.authorization.k8s.io/pod-watcher
@@ -35,11 +38,13 @@ rolebinding.rbac.authorization.k8s.io/rust-frontend-service-query-service-member
 rolebinding.rbac.authorization.k8s.io/rust-frontend-service-rolebinding
 rolebinding.rbac.authorization.k8s.io/rust-frontend-service-rust-log-service-memberlist-binding
 rolebinding.rbac.authorization.k8s.io/sysdb-compaction-service-memberlist-binding
+rolebinding.rbac.authorization.k8s.io/sysdb-fn-consumer-memberlist-writer
 rolebinding.rbac.authorization.k8s.io/sysdb-garbage-collection-service-memberlist-binding
 rolebinding.rbac.authorization.k8s.io/sysdb-query-service-memberlist-binding
 rolebinding.rbac.authorization.k8s.io/sysdb-rust-log-service-memberlist-binding
 rolebinding.rbac.authorization.k8s.io/sysdb-serviceaccount-lease-watcher-binding
 rolebinding.rbac.authorization.k8s.io/sysdb-serviceaccount-rolebinding
+rolebinding.rbac.authorization.k8s.io/work-queue-service-fn-consumer-memberlist-reader
 rolebinding.rbac.authorization.k8s.io/work-queue-service-serviceaccount-rolebinding
 service/fn-consumer
 service/query-service
@@ -61,6 +66,7 @@ statefulset.apps/query-service
 statefulset.apps/rust-log-service
 statefulset.apps/work-queue-service
 memberlist.chroma.cluster/compaction-service-memberlist
+memberlist.chroma.cluster/fn-consumer-memberlist
 memberlist.chroma.cluster/garbage-collection-service-memberlist
 memberlist.chroma.cluster/query-service-memberlist
 memberlist.chroma.cluster/rust-log-service-memberlist

@@ -161,7 +161,7 @@ metadata:
       port: 8000
       stdout_tracing: true
     chroma.chromadotnet.org/data-before: '{"dataRecord":"08d12dfd-0000-4000-8000-00000000000d/0","dataSchema":1}'
-    chroma.chromadotnet.org/user-hash: 683af1bc39f4194b
+    chroma.chromadotnet.org/user-hash: 89da7a4e205e48f5
     chroma.chromadotnet.org/wanted-agent: ghcr.io/function-chroma/function-chroma:v0.1.0
     chroma.chromadotnet.org/wanted-image: docker.io/chromadb/chroma:1.5.9
     chroma.chromadotnet.org/wanted-product: chroma
@@ -240,6 +240,7 @@ spec:
     - --server=http://127.0.0.1:8002
     - --tokens=/tokens
     - --limited-tokens=/limited-tokens
+    - --exact-search
     command:
     - /agent
     env:

@@ -483,7 +483,7 @@ metadata:
     chroma.chromadotnet.org/data-before: '{"dataRecord":"e3779b10-0000-4000-8000-000000000010/0","dataSchema":1}'
     chroma.chromadotnet.org/needs-data: "true"
     chroma.chromadotnet.org/restore-id: on-create
-    chroma.chromadotnet.org/user-hash: 67fbc103b245d3d0
+    chroma.chromadotnet.org/user-hash: e792b3c9e0eb47ae
     chroma.chromadotnet.org/wanted-agent: ghcr.io/function-chroma/function-chroma:v0.1.0
     chroma.chromadotnet.org/wanted-image: docker.io/chromadb/chroma:1.5.9
     chroma.chromadotnet.org/wanted-product: chroma
@@ -570,6 +570,7 @@ spec:
     - --certificate=/certificate
     - --limited-tokens=/limited-tokens
     - --continuous
+    - --exact-search
     command:
     - /agent
     env:
