@@ -42,13 +42,14 @@ func TestDistributedMove(t *testing.T) {
 	in.fill(source, books.ID, 0, total, 500, vectors)
 
 	defer in.beside(in.logMemory)()
-	defer in.beside(func(ctx context.Context) { in.search(ctx, sample.Embeddings(dimension)) })()
-	pause := in.beside(func(ctx context.Context) { in.change(ctx, source, books.ID, total, vectors) })
+	defer in.beside(func(stopped <-chan struct{}) { in.search(stopped, sample.Embeddings(dimension)) })()
+	pause := in.beside(func(stopped <-chan struct{}) { in.change(stopped, source, books.ID, total, vectors) })
 	defer pause()
 	move := func() string {
 		began := time.Now()
 		output := s.chromaCommand(fine, "copy", "single", "demo", "--all-tenants", "--delete", "--yes")
-		s.logf("RESULT a copy takes %s, and ends with:\n%s", time.Since(began).Round(time.Second), output[strings.Index(output, "COLLECTION"):])
+		_, result, _ := strings.Cut(output, "FAILED\n")
+		s.logf("RESULT a copy takes %s, and ends with:\n%s", time.Since(began).Round(time.Second), result)
 		s.says(output, "The copy is verified.")
 		if strings.Contains(output, "compactors of the target need") {
 			t.Error("the copy calls the sizes of create too small")
@@ -97,27 +98,28 @@ func (in *installation) createFor(vectors, dimension int) {
 }
 
 // beside runs some work until stop is called.
-func (in *installation) beside(work func(context.Context)) (stop func()) {
+func (in *installation) beside(work func(stopped <-chan struct{})) (stop func()) {
 	ctx, cancel := context.WithCancel(in.Context())
 	var running sync.WaitGroup
-	running.Go(func() { work(ctx) })
+	running.Go(func() { work(ctx.Done()) })
 	return func() { cancel(); running.Wait() }
 }
 
-// every calls some work with pauses, until the context ends.
-func every(ctx context.Context, pause time.Duration, work func(round int)) {
-	for round := 0; ctx.Err() == nil; round++ {
+// every calls some work with pauses, until it is stopped.
+func every(stopped <-chan struct{}, pause time.Duration, work func(round int)) {
+	for round := 0; ; round++ {
 		work(round)
 		select {
-		case <-ctx.Done():
+		case <-stopped:
+			return
 		case <-time.After(pause):
 		}
 	}
 }
 
 // change adds, updates and deletes a record every three seconds, and searches.
-func (in *installation) change(ctx context.Context, source *client.Client, collection string, total int, vectors func() []float32) {
-	every(ctx, 3*time.Second, func(round int) {
+func (in *installation) change(stopped <-chan struct{}, source *client.Client, collection string, total int, vectors func() []float32) {
+	every(stopped, 3*time.Second, func(round int) {
 		changed := chunks(total+round, 1, 500, vectors)
 		added := source.Add(in.Context(), collection, changed)
 		changed.IDs[0] = fmt.Sprint("chunk-", (2*round*7919+1)%total)
@@ -131,9 +133,9 @@ func (in *installation) change(ctx context.Context, source *client.Client, colle
 }
 
 // search the target too, although the guide gives it no clients yet.
-func (in *installation) search(ctx context.Context, vectors func() []float32) {
+func (in *installation) search(stopped <-chan struct{}, vectors func() []float32) {
 	target, slowest := in.admin(), time.Duration(0)
-	every(ctx, 30*time.Second, func(int) {
+	every(stopped, 30*time.Second, func(int) {
 		books, err := target.Collection(in.Context(), "books")
 		if err != nil || books.Dimension == nil {
 			return
@@ -154,7 +156,7 @@ func (in *installation) progress(collection string) (progress intake.Progress) {
 }
 
 // logMemory logs the most resident memory of each kind of server in MiB, whenever a compaction has ended.
-func (in *installation) logMemory(ctx context.Context) {
+func (in *installation) logMemory(stopped <-chan struct{}) {
 	target, began, most := in.admin(), time.Now(), map[string]int{}
 	var last, now intake.Progress
 	log := func() {
@@ -162,7 +164,7 @@ func (in *installation) logMemory(ctx context.Context) {
 		last, most = now, map[string]int{}
 	}
 	defer log()
-	every(ctx, 250*time.Millisecond, func(round int) {
+	every(stopped, 250*time.Millisecond, func(round int) {
 		all, _ := procfs.AllProcs()
 		for _, process := range all {
 			if command, _ := process.CmdLine(); len(command) == 1 && strings.HasSuffix(command[0], "_service") {
@@ -173,8 +175,8 @@ func (in *installation) logMemory(ctx context.Context) {
 		if round%12 != 0 {
 			return
 		}
-		if books, err := target.Collection(ctx, "books"); err == nil {
-			_ = target.Call(ctx, http.MethodGet, recordsPath(books.ID, "indexing_status"), nil, &now)
+		if books, err := target.Collection(in.Context(), "books"); err == nil {
+			_ = target.Call(in.Context(), http.MethodGet, recordsPath(books.ID, "indexing_status"), nil, &now)
 		}
 		if now.Indexed != last.Indexed {
 			log()

@@ -5,6 +5,7 @@ package e2e
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"net"
 	"net/http"
@@ -210,9 +211,7 @@ func (s *scene) compareSearches(name string, all []corpus, measure func(tuning s
 	apply := func(name, tuning string, more fields) {
 		s.apply(manifest(name, "1.5.9", func(spec map[string]any) {
 			spec["storage"], spec["resources"] = fields{"size": "10Gi", "tuning": tuning}, fields{"limits": fields{"memory": "4Gi"}}
-			for field, value := range more {
-				spec[field] = value
-			}
+			maps.Copy(spec, more)
 		}))
 		s.waitReady(name, "1.5.9")
 	}

@@ -122,8 +122,8 @@ func (r *ranking) choose() (chosen map[string]int, valid bool) {
 
 // contents are the columns that the answer needs of Chroma. The vectors show whether a record has changed meanwhile.
 func (r *ranking) contents() []string {
-	return slices.DeleteFunc([]string{columnEmbeddings, columnDocuments, columnURIs, columnMetadatas}, func(c string) bool {
-		return c != columnEmbeddings && !r.includes(c)
+	return slices.DeleteFunc(columns(), func(c string) bool {
+		return c == columnDistances || c != columnEmbeddings && !r.includes(c)
 	})
 }
 
@@ -138,7 +138,8 @@ func (r *ranking) addContents(answer string, chosen map[string]int) (unchanged b
 	confirmed := 0
 	found, valid := readRecords(answer, r.contents(), len(r.vectors[0]), func(id string, vector []float32) {
 		isClose := func(a, b float32) bool { return max(a-b, b-a) <= tolerance }
-		if match, isChosen := chosen[id]; isChosen && slices.EqualFunc(r.distances[match], r.measure.distances(vector), isClose) {
+		match, isChosen := chosen[id]
+		if isChosen && slices.EqualFunc(r.distances[match], r.measure.distances(vector), isClose) {
 			confirmed++
 		}
 	})
@@ -177,7 +178,7 @@ func (r *ranking) write(put func(string)) {
 	}
 	put(`{"ids":`)
 	table(func(n neighbor) string { return r.ids[n.match] })
-	for _, column := range columns {
+	for _, column := range columns() {
 		put(`,"` + column + `":`)
 		switch values := r.columns[column]; {
 		case !r.includes(column):

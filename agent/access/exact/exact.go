@@ -225,7 +225,7 @@ func (s *search) get(body string) (string, error) {
 func readText(from io.Reader, size int64) (string, error) {
 	text := make([]byte, size)
 	_, err := io.ReadFull(from, text)
-	return unsafe.String(unsafe.SliceData(text), len(text)), err //nolint:gosec,wrapcheck // Nothing changes the bytes.
+	return unsafe.String(unsafe.SliceData(text), len(text)), err //nolint:gosec // Nothing changes the bytes.
 }
 
 // respond with the headers of Chroma, which browsers need. The memory stays taken until the client has the answer.

@@ -27,7 +27,9 @@ const (
 	columnDistances  = "distances"
 )
 
-var columns = []string{columnEmbeddings, columnDocuments, columnURIs, columnMetadatas, columnDistances}
+func columns() []string {
+	return []string{columnEmbeddings, columnDocuments, columnURIs, columnMetadatas, columnDistances}
+}
 
 // Chroma returns usualResults without n_results. It may refuse more than mostResults.
 const usualResults, mostResults = 10, 10_000
@@ -77,7 +79,7 @@ func (q query) hasFilter() bool { return q.ids != "" || q.hasConditions() }
 
 func (q query) hasConditions() bool { return q.where != "" || q.whereDocument != "" }
 
-// parse a request for vectors with a dimension. It is not valid unless Chroma would certainly accept all but its filter.
+// parse a request for vectors with a dimension. It is valid if Chroma would certainly accept all but its filter.
 func (r request) parse(dimension int) (q query, valid bool) {
 	if !r.isKnown || strings.Count(r.text, "[")+strings.Count(r.text, "{") > mostBrackets || !gjson.Valid(r.text) {
 		return q, false
@@ -103,7 +105,7 @@ func parseInclude(text string) (include []string, valid bool) {
 	valid = list.IsArray()
 	list.ForEach(func(_, column gjson.Result) bool {
 		include = append(include, column.Str)
-		valid = valid && slices.Contains(columns, column.Str) && len(include) <= len(columns)
+		valid = valid && slices.Contains(columns(), column.Str) && len(include) <= len(columns())
 		return valid
 	})
 	return include, valid

@@ -85,4 +85,4 @@ func longNumber(text string, start, end int) (_ float32, _ int, valid bool) {
 	return float32(value), end, err == nil && isFinite(float32(value))
 }
 
-func isFinite(value float32) bool { return value-value == 0 } //nolint:staticcheck // It is NaN for NaN and infinity.
+func isFinite(value float32) bool { return value-value == 0 } // The difference is NaN for NaN and infinity.

@@ -198,7 +198,7 @@ func TestBucketStrangers(t *testing.T) {
 		"Forbidden":    {reason: "without a code the status counts", serve: func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusForbidden) }, want: finding.AccessDenied},
 		"Unauthorized": {reason: "a proxy in front of the store, perhaps", serve: func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusUnauthorized) }, want: finding.AuthenticationFailed},
 		"Google": {reason: "it refuses each signature of the SDK", serve: func(w http.ResponseWriter, r *http.Request) {
-			w.Header().Set("X-GUploader-UploadID", banner)
+			w.Header().Set("X-Guploader-Uploadid", banner)
 			refusal(http.StatusForbidden, "SignatureDoesNotMatch")(w, r)
 		}, want: finding.StoreUnsupported},
 		"NoListing": {reason: "the sysdb lists the bucket at its start", serve: refusal(http.StatusNotImplemented, "NotImplemented"), want: finding.StoreUnsupported},
