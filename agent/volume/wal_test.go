@@ -65,9 +65,8 @@ func (n *nightly) keepReading() (stop func() error) {
 const largeVectors = 100_000
 
 // The requests that read and then write would fail if the trimmer had the write lock meanwhile. They run between the other writes, which
-// would make them fail too.
+// would make them fail too. No other test runs beside it, because a trimmer that loses the CPU at one point can fail a request.
 func TestWALStaysSmallWhileReadsOverlap(t *testing.T) {
-	t.Parallel()
 	n := startNightly(t, t.TempDir(), largeVectors)
 	stopReading, deadline := n.keepReading(), time.Now().Add(3*time.Minute)
 	trimmer := sqlite.Trimmer{Folder: n.folder}

@@ -64,7 +64,7 @@ func alerts() []finding.Entry {
 		entry("ChromaRestoreNeedsAttention",
 			"The restore of a Chroma or a Vald is blocked or incomplete, or has held the backups for 6 hours.", cause),
 		entry("ChromaUpgradeBlocked", "The function refuses a change of the spec. The running server continues.", cause),
-		entry("ChromaIndexingStalled", "A distributed Chroma does not index some collections. If their backlog grows, their writes fail.", cause),
+		entry("ChromaIndexingStalled", "A distributed Chroma indexes some collections too slowly, or not at all. If their backlog grows, their writes fail.", cause),
 		entry("ChromaGarbageNotCollected", "A distributed Chroma does not delete old versions from its bucket. No data is lost.", cause),
 		entry("ValdNeedsAttention", "For 15 minutes, a Vald has not been ready, has had a failing Pod, or has held a change.", ofVald),
 		entry("ValdBackupOverdue", overdue, ofVald, do("To start a backup after that", "kubectl chroma backup create vor/NAME -n NAMESPACE --wait")),

@@ -563,7 +563,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, namespace: apps, chroma: demo, type: Indexing, status: "False", reason: IndexingStalled}
             exp_annotations:
-              summary: "Chroma apps/demo does not index some collections"
+              summary: "Chroma apps/demo indexes some collections too slowly, or not at all"
               description: "See the fix: kubectl chroma status demo -n apps"
               runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromaindexingstalled
   - name: ChromaGarbageNotCollected
