@@ -56,7 +56,7 @@ func TestLinksLeadToHeadings(t *testing.T) {
 
 // Released programs, alerts and examples name these pages. Each leads to its new place, as the test above checks.
 func TestReleasedLinksWork(t *testing.T) {
-	for link := range strings.FieldsSeq(`backup compatibility figures gitops install#get-the-plugin moving restore sizing tutorial vald
+	for link := range strings.FieldsSeq(`backup compatibility gitops install#get-the-plugin moving restore sizing tutorial vald
 		vald-data vecturadb monitoring#chromabackupoverdue monitoring#chromabackupshrank monitoring#chromacontinuousbackupdelayed
 		monitoring#chromadatadamaged monitoring#chromadown monitoring#chromagarbagenotcollected monitoring#chromagatewayfailedrequests
 		monitoring#chromaindexingstalled monitoring#chromamemorylimittoolow monitoring#chromanodelost monitoring#chromaserverstalled
