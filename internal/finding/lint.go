@@ -17,10 +17,13 @@ func Lint() []Entry {
 		check(GeneratedName, "Backups belong to a name. An object with a generated name starts empty after a disaster.", "Set metadata.name."),
 		check(DoubtfulAnnotation, "An annotation has no effect, or does not belong in Git.", "Correct or remove it."),
 		check(NoMemoryLimit, "Without a memory limit, a server can exhaust its Node, and no alert warns you.", "Set spec.resources.limits.memory."),
+		check(BackupsNeverDeleted, "Without spec.backup.keep, no backup is ever deleted, so the repository grows without a limit.",
+			"Set spec.backup.keep, like {daily: 7, weekly: 4, monthly: 6}."),
 		check(CeilingTooLow, "spec.storage.maxSize or spec.maxMemory is below the present size, which then never grows.", "Raise the ceiling, or remove it."),
 		check(QuotaTooSmall, "A ResourceQuota of the files would refuse a PVC.", "Raise the quota, or request less."),
 		check(IneffectiveTokens, "A Secret does not give its clients the access that it seems to give.", correct),
-		check(ChangeNotCompared, "The change of a Vald cannot be compared with the files of --previous.", "Add the earlier file of the object to --previous."),
+		check(ChangeNotCompared, "The files of --previous do not show whether the function accepts a change.",
+			"Add the earlier file of the object to --previous. If only the cluster knows the answer, follow the message."),
 		check(ClusterRemoved, "A cluster is no longer active, so the function deletes its Vald.", "Copy its vectors first, with kubectl chroma copy."),
 	}
 }

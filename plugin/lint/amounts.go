@@ -46,11 +46,25 @@ func implausibleAmounts(value any, path string) (problems []manifest.Problem) {
 	return problems
 }
 
+// The least amounts with which a container and a volume can work.
+const leastMemory, leastVolume = 16 << 20, 64 << 20
+
+// TooSmall says why an amount of "memory" or a "size" of a volume cannot work, and how to correct it. It is empty for other texts.
+func TooSmall(name, text string) string {
+	doubt := doubtAbout(name, text)
+	if doubt == "" {
+		return ""
+	}
+	if amount := resource.MustParse(text); amount.CmpInt64(leastVolume) >= 0 { // The doubt is that it is too large.
+		return ""
+	}
+	return doubt
+}
+
 // doubtAbout an amount of a resource, or an empty text. Zero means no request or no limit.
 func doubtAbout(name, text string) string {
 	const (
-		leastMemory, mostMemory = 16 << 20, 32 << 40
-		leastVolume, mostVolume = 64 << 20, 1 << 50
+		mostMemory, mostVolume = 32 << 40, 1 << 50
 		// Numbers of CPUs like 100 and 250 are usual only as thousandths.
 		roundCPUs, mostCPUs = 50, 1024
 		// Memory above this number is usually meant in Mi.

@@ -66,6 +66,8 @@ func checks() map[stage][]check {
 			{finding.NoMemoryLimit, unlimitedMemory},
 			{finding.CeilingTooLow, lowCeilings},
 			{finding.DataFormatUnknown, unprotectedImage},
+			{finding.BackupsNeverDeleted, keptForever},
+			{finding.ChangeNotCompared, refusedChange},
 			{finding.ChangeNotCompared, riskyChange},
 			{finding.UnusableValue, unusableValdValues},
 			{finding.OnlyInMemory, unsavedVectors},

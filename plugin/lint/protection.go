@@ -41,6 +41,18 @@ func emptyProtections(of subject) (problems []manifest.Problem) {
 	return problems
 }
 
+// keptForever warns of scheduled backups that nothing deletes. A Chroma and a Vald have the same spec.backup.
+func keptForever(of subject) []manifest.Problem {
+	backup := store.At[map[string]any](of.Unstructured, "spec", "backup")
+	if backup == nil || as[chroma.BackupKeep](store.At[map[string]any](of.Unstructured, "spec", "backup", "keep")) != (chroma.BackupKeep{}) {
+		return nil
+	}
+	return []manifest.Problem{{
+		Field: "spec.backup", Warning: true,
+		Message: "no backup is ever deleted, so the repository grows without a limit. Set spec.backup.keep, like {daily: 7, weekly: 4, monthly: 6}.",
+	}}
+}
+
 // fragileComponents warns of a distributed Chroma without a profile, and of each setting that ties one to a single Node.
 func fragileComponents(of subject) (problems []manifest.Problem) {
 	var typed chroma.Chroma

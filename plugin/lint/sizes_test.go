@@ -1,6 +1,7 @@
 package lint
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -21,6 +22,9 @@ func TestLimitsAndCeilings(t *testing.T) {
 		"NoResources":    {chromaWith("resources: {}"), []string{unlimited}},
 		"OnlyRequest":    {chromaWith("resources: {requests: {memory: 2Gi}}"), []string{unlimited}},
 		"Default":        {limitRange("default", "type: Container, default: {memory: 1Gi}"), nil},
+		"OnlyMax":        {limitRange("default", "type: Container, max: {cpu: 2, memory: 4Gi}"), nil},
+		"OnlyMin":        {limitRange("default", "type: Container, min: {cpu: 1m}"), []string{unlimited}},
+		"AboveMax":       {strings.Replace(limitRange("default", "type: Container, max: {memory: 1Gi}"), "resources: {}", limit, 1), []string{"PodRefused "}},
 		"DefaultOfCPU":   {limitRange("default", "type: Container, default: {cpu: 1}"), []string{unlimited}},
 		"OtherNamespace": {limitRange("other", "type: Container, default: {memory: 1Gi}"), []string{unlimited}},
 		"AtCeilings":     {chromaWith(limit + ", maxMemory: 2048Mi, storage: {size: 1Gi, maxSize: 1Gi}"), nil},

@@ -85,7 +85,11 @@ func problemsOfComposite(object manifest.Object, kind definition.Kind) ([]manife
 		if err != nil {
 			return nil, err
 		}
-		out = append(out, manifest.FieldsOf(crd.Spec.Versions[0].Schema.OpenAPIV3Schema).Unknown(field))
+		problem := manifest.FieldsOf(crd.Spec.Versions[0].Schema.OpenAPIV3Schema).Unknown(field)
+		if advice := ReplicasAdvice(field, isDistributed(object)); advice != "" && object.GroupVersionKind().Group == chroma.Group {
+			problem.Message = "unknown field. " + advice
+		}
+		out = append(out, problem)
 	}
 	sent := render.AsNew(object.Unstructured)
 	if object.GetKind() == chroma.KindXChroma {

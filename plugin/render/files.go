@@ -103,6 +103,8 @@ type Cluster struct {
 	observed []manifest.Object
 	// Previous are the ValdOperatorReleases, Compositions and ConfigMaps of --previous. It is nil without this flag.
 	Previous map[store.Key]manifest.Object
+	// previousChromas are those of --previous. Folders for several clusters can have the same one.
+	previousChromas map[store.Key][]manifest.Object
 	// IsReal says that a real cluster has the Compositions that the files lack.
 	IsReal bool
 	// Others are the objects beside the composites, and ByNamespace the same for a simulation that needs them all.
@@ -168,6 +170,7 @@ func (f *Files) Read() (*Cluster, error) {
 		if composed && o.GetUID() != "" && store.At[any](o.Unstructured, "metadata", "managedFields") == nil {
 			continue // kubectl get has left out which fields the function applied. The simulation composes the object again.
 		}
+		o = asStored(o)
 		s.Others.Add(o.Unstructured)
 		s.running[o.GetNamespace()] = s.running[o.GetNamespace()] || composed
 		s.ByNamespace[o.GetNamespace()] = append(s.ByNamespace[o.GetNamespace()], o)

@@ -26,8 +26,8 @@ import (
 )
 
 // AddPreviousFlag adds the flag for the earlier version of the files.
-func (f *Files) AddPreviousFlag(flags *pflag.FlagSet) {
-	flags.StringSliceVar(&f.previous, "previous", nil, "the earlier version of the files of a Vald")
+func (f *Files) AddPreviousFlag(flags *pflag.FlagSet, usage string) {
+	flags.StringSliceVar(&f.previous, "previous", nil, usage)
 }
 
 // readPrevious reads the earlier manifests. Their warnings no longer matter.
@@ -39,13 +39,17 @@ func (s *Cluster) readPrevious(f *Files) error {
 	if err != nil {
 		return fmt.Errorf("--previous: %w", err)
 	}
-	s.Previous = map[store.Key]manifest.Object{}
+	s.Previous, s.previousChromas = map[store.Key]manifest.Object{}, map[store.Key][]manifest.Object{}
 	for _, object := range objects {
-		if object.GetKind() != valdv1.Kind && !isConfiguration(object) {
+		if object.GetKind() != valdv1.Kind && !object.Composite() && !isConfiguration(object) {
 			continue
 		}
 		object.Complete(NamespaceFor(object, cmp.Or(f.Namespace, simulator.Namespace)))
 		key := store.KeyOf(object.Unstructured)
+		if object.Composite() && object.GetKind() != valdv1.Kind {
+			s.previousChromas[key] = append(s.previousChromas[key], object)
+			continue
+		}
 		if first, twice := s.Previous[key]; twice {
 			return exit.Errorf(exit.Usage, "--previous: %s is in %s and in %s. Name only one file", object.Title(), first.Source, object.Source)
 		}

@@ -166,3 +166,20 @@ func TestAffords(t *testing.T) {
 		})
 	}
 }
+
+func TestStoredHasDefaults(t *testing.T) {
+	type item = corev1.LimitRangeItem
+	const ofContainer = corev1.LimitTypeContainer
+	one, two := amounts("cpu", "1"), amounts("cpu", "2")
+	for name, tc := range map[string]struct{ given, want item }{
+		"Max":     {item{Type: ofContainer, Max: two}, item{Type: ofContainer, Max: two, Default: two, DefaultRequest: two}},
+		"Min":     {item{Type: ofContainer, Min: one}, item{Type: ofContainer, Min: one, DefaultRequest: one}},
+		"Both":    {item{Type: ofContainer, Min: one, Max: two}, item{Type: ofContainer, Min: one, Max: two, Default: two, DefaultRequest: two}},
+		"Default": {item{Type: ofContainer, Max: two, Default: one}, item{Type: ofContainer, Max: two, Default: one, DefaultRequest: one}},
+		"Pod":     {item{Type: corev1.LimitTypePod, Max: two}, item{Type: corev1.LimitTypePod, Max: two}},
+	} {
+		if diff := cmp.Diff([]item{tc.want}, Stored(corev1.LimitRangeSpec{Limits: []item{tc.given}}).Limits); diff != "" {
+			t.Errorf("%s: -want, +got:\n%s", name, diff)
+		}
+	}
+}

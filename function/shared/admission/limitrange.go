@@ -9,6 +9,19 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
+// Stored returns the limits as the API server stores them. For containers, the default limit falls back to the maximum, and
+// the default request to the default limit and then to the minimum. Rules need this form, which a LimitRange in a file lacks.
+func Stored(limits corev1.LimitRangeSpec) corev1.LimitRangeSpec {
+	out := *limits.DeepCopy()
+	for i := range out.Limits {
+		if item := &out.Limits[i]; item.Type == corev1.LimitTypeContainer {
+			item.Default = filled(item.Default, item.Max)
+			item.DefaultRequest = filled(filled(item.DefaultRequest, item.Default), item.Min)
+		}
+	}
+	return out
+}
+
 // checkLimits of a LimitRange on each container, and on the Pod as a whole.
 func checkLimits(limits corev1.LimitRangeSpec, pod corev1.Pod) error {
 	for _, item := range limits.Limits {

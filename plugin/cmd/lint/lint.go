@@ -29,10 +29,11 @@ func New(f factory.Factory) *cobra.Command {
 Each finding has its file and line. Warnings do not change the exit code. In a folder, a file that is plainly no manifest, like
 Helm values, gets a warning.
 
-For a ValdOperatorRelease, the command also finds values with which Vald crashes, searches badly or loses vectors. With
---previous, a change that the function would hold is an error.
+For a ValdOperatorRelease, the command also finds values with which Vald crashes, searches badly or loses vectors.
 
-To check an image against existing data, use kubectl chroma upgrade check -f FILE.
+With --previous, a change that the function would hold or refuse is an error, like a downgrade of a Chroma. The command has no
+version record, so it assumes that only the earlier image has opened the data. To check an image against the real data,
+use kubectl chroma upgrade check -f FILE.
 
 ` + render.InputHelp + "\n\n" + manifest.Limits(),
 		Example: `  kubectl chroma lint chroma.yaml
@@ -55,7 +56,7 @@ To check an image against existing data, use kubectl chroma upgrade check -f FIL
 		},
 	}
 	files.AddFlags(command)
-	files.AddPreviousFlag(command.Flags())
+	files.AddPreviousFlag(command.Flags(), "the earlier version of the files")
 	factory.OutputFlag(command.Flags(), &output)
 	return command
 }

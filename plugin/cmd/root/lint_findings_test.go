@@ -65,7 +65,7 @@ func TestLintWarnsOfDangerousValues(t *testing.T) {
 		{sized + "service: {type: NodePort}", "Set spec.access.tokensSecret"},
 		{sized + "service: {type: LoadBalancer}, access: {tokensSecret: {name: a}}", ""},
 		{sized + "service: {type: ClusterIP}", ""},
-		{sized + "backup: {schedule: '@daily', repositorySecret: {name: a}, continuous: null}", "continuous: a key without"},
+		{sized + "backup: {schedule: '@daily', repositorySecret: {name: a}, keep: {last: 1}, continuous: null}", "continuous: a key without"},
 		{sized + "access: null", "spec.access: a key without a value has no effect"},
 		{"storage: {size: 10}", "spec.storage.size: 10 means 10 bytes, too small for a volume. Use the unit Gi, like 10Gi"},
 		{"storage: {size: 10m}", "10m means 0.01 bytes, too small for a volume. Use the unit Gi, like 10Gi"},
@@ -83,7 +83,7 @@ func TestLintWarnsOfDangerousValues(t *testing.T) {
 		{sized + "resources: {requests: {memory: 0, cpu: 2m}, limits: {memory: 512M, cpu: 128}}", ""},
 		{sized + "gateway: {resources: {requests: {memory: 64m}}}", "spec.gateway.resources.requests[memory]"},
 		{sized + "gateway: {resources: {limits: {memory: 256m}}}", "at least 256Mi"},
-		{sized + "backup: {schedule: '@hourly', repositorySecret: {name: a}, resources: {limits: {memory: 1k}}}", "spec.backup.resources.limits[memory]"},
+		{sized + "backup: {schedule: '@hourly', repositorySecret: {name: a}, keep: {last: 1}, resources: {limits: {memory: 1k}}}", "spec.backup.resources.limits[memory]"},
 		{spread + "sysdb: {resources: {requests: {memory: 4}}}}", "spec.distributed.sysdb.resources.requests[memory]"},
 	})
 }
@@ -100,6 +100,10 @@ func TestLintSuggestsFields(t *testing.T) {
 		{sized + "tokensSecret: {name: a}", "Did you mean spec.access.tokensSecret?"},
 		{"storage: {size: 1Gi, hibernate: true}", "Did you mean spec.hibernate?"},
 		{sized + "tolerations: [{operator: Exists, efect: NoSchedule}]", "spec.tolerations[0].efect: unknown field. Did you mean effect?"},
+		{sized + "replicas: 3", "spec.replicas: unknown field. A single-node Chroma has no replicas"},
+		{sized + "replicaCount: 3", "has no replicas"},
+		{sized + "gateway: {replica: 3}", "Did you mean replicas?"},
+		{strings.TrimSuffix(strings.TrimPrefix(distributedWith("52ce844"), "spec: {"), "}\n") + ", replicas: 3", "Set spec.distributed.COMPONENT.replicas for one of these: frontend, "},
 		{sized + "service.type: ClusterIP", "A key cannot be a path with dots"},
 		{sized + "service: {zzz: 1}", "Remove it, or use one of these: annotations, "},
 	})
