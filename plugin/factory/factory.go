@@ -2,6 +2,7 @@
 package factory
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"time"
@@ -81,11 +82,14 @@ func (f Factory) Namespace() (string, error) {
 	return namespace, unread(err)
 }
 
+// ErrNoKubeconfig says that no cluster is known.
+var ErrNoKubeconfig = errors.New("no kubeconfig found: name one with --kubeconfig or KUBECONFIG")
+
 // unread explains why there is no kubeconfig.
 func unread(err error) error {
 	switch {
 	case clientcmd.IsEmptyConfig(err):
-		return exit.Errorf(exit.Usage, "no kubeconfig found: name one with --kubeconfig or KUBECONFIG")
+		return exit.With(exit.Usage, ErrNoKubeconfig)
 	case err != nil:
 		return fmt.Errorf("cannot read the kubeconfig: %w", err)
 	}

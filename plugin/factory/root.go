@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -54,10 +53,7 @@ The plugin uses the code of the composition function, so both decide the same if
 			if len(args) == 0 {
 				return nil
 			}
-			if similar := c.SuggestionsFor(args[0]); len(similar) > 0 {
-				return exit.Errorf(exit.Usage, "unknown command %q; did you mean %s?", args[0], strings.Join(similar, " or "))
-			}
-			return exit.Errorf(exit.Usage, "unknown command %q", args[0])
+			return exit.With(exit.Usage, unknownCommand(c, args[0]))
 		},
 		SuggestionsMinimumDistance: 2,
 		// Cobra checks these flags too, but without the exit code.
@@ -69,7 +65,7 @@ The plugin uses the code of the composition function, so both decide the same if
 	root.SetIn(streams.In)
 	root.SetOut(streams.Out)
 	root.SetErr(streams.ErrOut)
-	root.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return exit.With(exit.Usage, err) })
+	root.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return exit.With(exit.Usage, explainValue(err)) })
 
 	flags := root.PersistentFlags()
 	connection := NewConnection(flags)

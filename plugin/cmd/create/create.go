@@ -38,7 +38,7 @@ func New(f factory.Factory) *cobra.Command {
 		Use:   "create NAME",
 		Short: "Print or apply the manifest of a new Chroma",
 		Long: `Print the manifest of a Chroma. With --apply, the command creates the Chroma, and prints the next commands.
-It never changes an existing Chroma. It refuses a manifest that lint would refuse. Without --input, an image from
+It never changes an existing Chroma. It refuses a manifest that lint would refuse, and a size that cannot work. Without --input, an image from
 a mirror only gets a warning, because the settings of your installation can allow it.
 
 With --vectors and --dimension, the command estimates the memory and the size of the volume. Otherwise the Chroma gets 2Gi of
@@ -50,7 +50,8 @@ Without --tokens, everyone who can reach the Service can read and delete the dat
 created the first token.
 
 --backup-secret sets spec.backup.restoreOnCreate, so the same manifest brings the data back after a disaster. It also
-sets spec.backup.continuous, which saves new writes every 10 seconds.
+sets spec.backup.continuous, which saves new writes every 10 seconds. And it sets spec.backup.keep, so that the repository
+does not grow for ever: 7 daily, 4 weekly and 6 monthly backups stay.
 
 --mode distributed needs --postgres and --bucket. The command then sizes the compactors and the query services for
 --vectors, and spreads the components over two Nodes. Such a Chroma has no volume, and no continuous backup.
@@ -98,7 +99,9 @@ If kubectl apply does not know a field of the manifest, upgrade function-chroma 
 	flags.Int64Var(&w.data.collections, "collections", 1, "`number` of collections in all tenants and databases")
 	flags.Int64Var(&w.data.dimension, "dimension", 0, "`number` of dimensions of a vector")
 	flags.Int64Var(&w.data.documentBytes, "document-bytes", sizing.UsualDocument, "average `number` of bytes in a document")
-	command.MarkFlagsRequiredTogether("vectors", "dimension")
+	for name, example := range map[string]string{"vectors": "1000000", "collections": "100", "dimension": "768", "document-bytes": "4000"} {
+		factory.SetExample(flags, name, example)
+	}
 	o.files.AddInputFlag(flags)
 	o.AddFlags(flags)
 	return command
@@ -106,7 +109,11 @@ If kubectl apply does not know a field of the manifest, upgrade function-chroma 
 
 func (o *options) validate(flags *pflag.FlagSet) error {
 	problems := []error{o.wish.validate(), o.validateMode(flags)}
-	if flags.Changed("vectors") {
+	switch {
+	case flags.Changed("vectors") != flags.Changed("dimension"):
+		problems = append(problems, errors.New("the estimate needs both --vectors and --dimension, like --vectors 1000000 --dimension 768. "+
+			"The dimension is the length of one vector of your embedding model"))
+	case flags.Changed("vectors"):
 		problems = append(problems, o.wish.data.validate())
 	}
 	if flags.Changed("image") {

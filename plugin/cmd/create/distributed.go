@@ -127,7 +127,6 @@ func (w wish) distributedSpec() fields {
 }
 
 func (w wish) distributedNotes() []string {
-	const largeNode = 256 // GiB
 	notes := []string{"this Chroma needs two Nodes with AVX-512, and the Secrets " + w.postgresSecret() + " and " + w.storageSecret()}
 	const beyond = "the sizes go beyond what was measured, which is one collection of 100,000 vectors with 384 dimensions. " +
 		"Watch kubectl chroma status during the first import"

@@ -13,6 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/quantity"
 	"github.com/function-chroma/function-chroma/plugin/change"
+	"github.com/function-chroma/function-chroma/plugin/lint"
 )
 
 // A wish is what the flags say about a new Chroma.
@@ -102,7 +103,10 @@ func (w wish) manifest(namespace string) *unstructured.Unstructured {
 		spec["access"] = access
 	}
 	if w.backupSecret != "" {
-		backup := fields{"schedule": w.schedule, "repositorySecret": fields{"name": w.backupSecret}, "restoreOnCreate": true}
+		backup := fields{
+			"schedule": w.schedule, "repositorySecret": fields{"name": w.backupSecret}, "restoreOnCreate": true,
+			"keep": fields{"daily": int64(7), "weekly": int64(4), "monthly": int64(6)},
+		}
 		if !w.isDistributed() {
 			backup["continuous"] = fields{}
 		}
@@ -118,7 +122,7 @@ func (w wish) manifest(namespace string) *unstructured.Unstructured {
 	return object
 }
 
-// validate what lint cannot: a flag that the manifest would lack, and a text that its finding must not repeat.
+// validate what lint does not refuse: a flag that the manifest would lack, a text that its finding must not repeat, and a missing unit.
 func (w wish) validate() error {
 	var problems []error
 	for _, flag := range [][2]string{{"--tls-secret", w.tlsSecret}, {"--backup-secret", w.backupSecret}} {
@@ -126,6 +130,14 @@ func (w wish) validate() error {
 		if flag[1] != "" && len(validation.IsDNS1123Subdomain(flag[1])) > 0 {
 			problems = append(problems,
 				fmt.Errorf("%s is not the name of a Secret: use lowercase letters, digits, hyphens and dots", flag[0]))
+		}
+	}
+	// lint only warns of these amounts, because a Chroma that has one may exist already.
+	for _, flag := range [][3]string{
+		{"--size", "size", w.size}, {"--max-size", "size", w.maxSize}, {"--memory", "memory", w.memory}, {"--max-memory", "memory", w.maxMemory},
+	} {
+		if why := lint.TooSmall(flag[1], flag[2]); why != "" {
+			problems = append(problems, fmt.Errorf("%s: %s", flag[0], why))
 		}
 	}
 	if w.tlsSecret != "" && !w.tokens {
@@ -157,12 +169,18 @@ func (w wish) notes() (notes []string) {
 			notes = append(notes, fmt.Sprintf("%s is %s, but these vectors need about %s", flag[0], flag[1], flag[2]))
 		}
 	}
+	if needed := resource.MustParse(w.data.memory()); needed.CmpInt64(largeNode*gibibyte) > 0 {
+		notes = append(notes, "these vectors need about "+w.data.memory()+" of memory on one Node, and few Nodes have that much. "+
+			"Compare distributed Chroma and Vald in docs/start/sizing.md. For a distributed Chroma, split the vectors into collections, "+
+			"and add --mode distributed --postgres HOST --bucket NAME --collections NUMBER")
+	}
 	if w.isDistributed() {
 		notes = w.distributedNotes()
 	}
 	if w.backupSecret != "" {
 		notes = append(notes, "the server starts when the repository in Secret "+w.backupSecret+" answers. "+
-			"If it has backups with this namespace and name, the Chroma restores the latest one")
+			"If it has backups with this namespace and name, the Chroma restores the latest one",
+			"7 daily, 4 weekly and 6 monthly backups of this Chroma stay, and its other backups are deleted. To keep more, raise spec.backup.keep")
 	}
 	return notes
 }

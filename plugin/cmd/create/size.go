@@ -27,6 +27,9 @@ const (
 
 const mebibyte, gibibyte = 1 << 20, 1 << 30
 
+// largeNode is the memory in GiB that few Nodes exceed.
+const largeNode = 256
+
 // memory for the server, as a quantity: a multiple of 256Mi, and of 1Gi above 2Gi.
 func (d data) memory() string {
 	const step, bytesOfNumber = 256, 4

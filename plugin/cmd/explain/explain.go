@@ -4,6 +4,7 @@ package explain
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -31,7 +32,8 @@ func NewWith(f factory.Factory, current func(string) string) *cobra.Command {
 		Use:   "explain REASON | CONDITION | ALERT | NAME | vor/NAME",
 		Short: "Explain a problem, a reason or an alert, and how to fix it",
 		Long: `Explain a reason of a condition or an event, or an alert, and how to fix it. If you name a condition type, the command lists its reasons. If
-you name an object, it explains all conditions of the object. Only the name of an object needs a connection to the cluster.`,
+you name an object, it explains all conditions of the object. For an HTTP status or a field, it says what it means, and where to read more.
+Only the name of an object needs a connection to the cluster.`,
 		Example: `  # A reason
   kubectl chroma explain DowngradeChangesFormat
 
@@ -40,6 +42,10 @@ you name an object, it explains all conditions of the object. Only the name of a
 
   # An alert
   kubectl chroma explain ChromaBackupOverdue
+
+  # The HTTP status that a client gets, or a field
+  kubectl chroma explain 503
+  kubectl chroma explain spec.backup
 
   # All conditions of a Chroma
   kubectl chroma explain demo`,
@@ -73,6 +79,8 @@ type explanation struct {
 	isPlain bool
 	// reasons that the explained condition type can have.
 	reasons []string
+	// topic is the explained status code or field.
+	topic string
 }
 
 // names of reasons and of condition types that match.
@@ -88,8 +96,8 @@ func names(match func(string) bool) []string {
 	return slices.DeleteFunc(slices.Compact(all), func(name string) bool { return !match(name) })
 }
 
-// find the explanations for an argument. Reasons begin with a capital letter, names of objects never do. In lower case, a reason is
-// found if no object has the name.
+// find the explanations for an argument. Reasons begin with a capital letter, names of objects never do. A reason in lower case, a
+// status code or a field is found if no object has the name.
 func find(ctx context.Context, f factory.Factory, argument string, current func(string) string) ([]explanation, error) {
 	if argument == "" {
 		return nil, exit.Errorf(exit.Usage, "name a reason or a Chroma")
@@ -105,12 +113,18 @@ func find(ctx context.Context, f factory.Factory, argument string, current func(
 	}
 	view, err := read(ctx, f, argument)
 	switch {
-	case err != nil && len(found) > 0:
+	case err == nil:
+		return conditionsOf(view, current)
+	case len(found) > 0:
 		return explainName(found[0]), nil
-	case err != nil:
-		return nil, err
 	}
-	return conditionsOf(view, current)
+	if topic, unknown := explainTopic(argument); len(topic) > 0 || unknown != nil {
+		return topic, unknown
+	}
+	if errors.Is(err, factory.ErrNoKubeconfig) {
+		return nil, fmt.Errorf("%w\n%q is no reason, condition or alert, so it counts as the name of an object. For a symptom, read %s", err, argument, troubleshooting)
+	}
+	return nil, err
 }
 
 // read the object that an argument names.
@@ -133,6 +147,7 @@ func explainName(name string) []explanation {
 		if string(entry.Reason) == name {
 			entry = entry.InGeneral()
 			one := explanation{reason: name, meaning: strings.TrimSpace(entry.Message + " " + entry.Background), nextSteps: status.StepsOf(entry.Fixes)}
+			one.nextSteps = append(one.nextSteps, sizingSteps(name)...)
 			for _, condition := range entry.Conditions {
 				one.conditions = append(one.conditions, string(condition))
 			}
@@ -212,7 +227,7 @@ func print(f factory.Factory, found []explanation) error {
 			if i > 0 {
 				text += "\n"
 			}
-			text += palette.Strong(cmp.Or(one.reason, one.condition)) + "\n" + palette.Fields("Conditions", strings.Join(one.conditions, ", "))
+			text += palette.Strong(cmp.Or(one.reason, one.condition, one.topic)) + "\n" + palette.Fields("Conditions", strings.Join(one.conditions, ", "))
 		}
 		if one.message != "" && !one.isPlain {
 			text += palette.Fields("Now", one.condition+": "+one.message)

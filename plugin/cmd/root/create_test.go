@@ -43,6 +43,7 @@ func TestCreatedManifestPassesLint(t *testing.T) {
 		"Distributed": distributedStores + " --vectors 100000 --dimension 384",
 		"DistributedTeam": team + " --mode distributed --postgres postgres://db:6432/chroma?sslmode=verify-full --bucket vectors " +
 			"--s3-endpoint http://10.0.0.7:7070 --s3-region garage --vectors 1000000 --dimension 768 --collections 100 --image 93652ec",
+		"Huge":        "--vectors 500000000 --dimension 1536",
 		"Collections": "--vectors 750 --dimension 384 --collections 150",
 		"Tiny":        "--vectors 1 --dimension 2", "Million": "--vectors 1000000 --dimension 768 --document-bytes 4000",
 	} {
@@ -62,10 +63,13 @@ func TestCreateRefusesFlags(t *testing.T) {
 		"Team": "NAME: ", "1st": "begin with a letter", strings.Repeat("a", 61): "at most 60", "a -n A_B": "--namespace",
 		"a --image example.com/a:latest": "exact version", "a --image 0.6.3": "only Chroma 1.x", "a --size 0": "--size",
 		"a --memory much": "--memory", "a --image u:SECRET@@x": "--image",
+		"a --size 10": "--size: 10 means 10 bytes", "a --memory 512m": "like 512Mi", "a --max-size 100": "like 100Gi", "a --max-memory 8": "like 8Gi",
+		"a --vectors 1M": `--vectors is "1M": write a whole number with digits only, like 1000000`, "a --vectors 1e6": "like 1000000",
+		"a --dimension 1.5k": "like 768", "a --dimension 768": "needs both",
 		"a --max-size much": "--max-size", "a --max-memory 0": "--max-memory",
 		"a --tls-secret tls": "needs --tokens", "a --tokens --tls-secret=": "is empty", "a --backup-secret KEY=SECRET": "not the name of a Secret",
 		"a --schedule @daily": "needs --backup-secret", "a --backup-secret b --schedule nightly": "--schedule", "a --backup-secret b --schedule TZ=UTC": "--schedule",
-		"a --vectors 5": "dimension", "a --vectors 0 --dimension 2": "--vectors is 0", "a --vectors 5 --dimension -1": "--dimension is -1",
+		"a --vectors 5": "like --vectors 1000000 --dimension 768", "a --vectors 0 --dimension 2": "--vectors is 0", "a --vectors 5 --dimension -1": "--dimension is -1",
 		"a --collections 5": "needs --vectors", "a --vectors 5 --dimension 2 --collections 0": "--collections is 0",
 		"a --mode big": "single-node or distributed", "a --bucket b": "needs --mode distributed", "a --mode distributed": "needs --postgres and --bucket",
 		"a " + distributedStores + " --size 1Gi": "needs --mode single-node", "a " + distributedStores + " --image 1.5.9": "--image",
@@ -83,7 +87,7 @@ func TestCreateRefusesFlags(t *testing.T) {
 	}
 }
 
-// A lint of the same manifest, with the value written into it, gives the same verdict.
+// A lint of the same manifest, with the value written into it, gives the same verdict. Only an amount that is too small differs.
 func TestCreateAcceptsWhatLintAccepts(t *testing.T) {
 	const mirror = "registry.example.com/chroma:1.5.9"
 	folder := fileTree{
@@ -100,8 +104,8 @@ func TestCreateAcceptsWhatLintAccepts(t *testing.T) {
 	manifest, verdicts := fixture.Run(t, nil, "", flags...).Out, map[bool]int{}
 	for flag, values := range map[string][]string{
 		"--image":    {mirror, "chromadb/chroma:latest", "chromadb/chroma:0.6.3", "chromadb/chroma:9.9.9"},
-		"--size":     {"100Mi", "10", "0", "1e30", "many"},
-		"--memory":   {"64Mi", "2m", "-1Gi"},
+		"--size":     {"100Mi", "0", "1e30", "many"},
+		"--memory":   {"64Mi", "-1Gi"},
 		"--schedule": {"@daily", "@every 1h", "61 * * * *", "TZ=UTC 0 3 * * *"},
 	} {
 		for _, value := range values {

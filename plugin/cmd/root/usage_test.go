@@ -24,6 +24,8 @@ func TestUsageErrorsHaveTheirExitCode(t *testing.T) {
 		"Timeout":    {reason: "A timeout that is none.", args: []string{"status", "--request-timeout", "soon"}, want: "--request-timeout"},
 		"TimeoutAll": {reason: "Also where no namespace is read.", args: []string{"version", "--request-timeout", "soon"}, want: "--request-timeout"},
 		"Slip":       {reason: "A slip of the finger is told what was meant.", args: []string{"stauts"}, want: "did you mean status?"},
+		"Synonym":    {reason: "list is no slip for lint.", args: []string{"list"}, want: "did you mean status?"},
+		"Duration":   {reason: "A duration needs its unit.", args: []string{"wake", "a", "--timeout", "5"}, want: `--timeout is "5": write a duration with the unit`},
 		"Command":    {reason: "A command that there is not.", args: []string{"upgrade-all"}, want: "unknown command"},
 		"Flag":       {reason: "A flag that there is not.", args: []string{"status", "--al"}, want: "unknown flag"},
 		"Name":       {reason: "A name that is empty.", args: []string{"status", ""}, want: "has no name"},
@@ -60,9 +62,14 @@ func TestInvalidOutputFormat(t *testing.T) {
 func TestCommandWithoutKubeconfigSaysSo(t *testing.T) {
 	t.Setenv("HOME", t.TempDir())
 	t.Setenv("KUBECONFIG", "")
-	got := fixture.Run(t, nil, "", "status", "demo")
-	if want := "no kubeconfig found"; got.Code != exit.Usage || !strings.Contains(got.Err, want) {
-		t.Errorf("want exit code %d and %q, got:\n%s", exit.Usage, want, got)
+	for args, want := range map[string]string{
+		"status demo": "", "explain slow": "troubleshooting.md", "explain demo.yaml": "name of an object",
+		"upgrade check demo --image 1.5.9": "needs a cluster", "upgrade check -f chroma.yaml": "kubectl chroma lint FILE --previous",
+	} {
+		got := fixture.Run(t, nil, "", strings.Fields(args)...)
+		if got.Code != exit.Usage || !strings.Contains(got.Err, "no kubeconfig found") || !strings.Contains(got.Err, want) {
+			t.Errorf("%s: want a missing kubeconfig and %q, got:\n%s", args, want, got)
+		}
 	}
 }
 

@@ -36,8 +36,9 @@ type options struct {
 func New(f factory.Factory) *cobra.Command {
 	o := &options{Query: status.Query{Factory: f}}
 	command := &cobra.Command{
-		Use:   "status [NAME | vor/NAME]",
-		Short: "Show what is running, what is wrong, and how to fix it",
+		Use:        "status [NAME | vor/NAME]",
+		SuggestFor: []string{"list", "ls", "get", "describe", "show"},
+		Short:      "Show what is running, what is wrong, and how to fix it",
 		Long: `Show a table of every Chroma and ValdOperatorRelease, or the details of one.
 
 The column ATTENTION and the first line of the details have the same reason: what you should know first. "kubectl chroma

@@ -39,6 +39,9 @@ func newCheck(f factory.Factory) *cobra.Command {
 		Short: "Check whether an image can run on the data",
 		Long: `Check whether an image can run on the data, with the function's own rules. The command changes nothing.
 
+The command needs a cluster, also with --filename, because only the cluster knows which versions have opened the data.
+To compare two manifests without a cluster, use kubectl chroma lint FILE --previous OLD_FILE.
+
 Without a name, the command checks all Chromas of the namespace. With --filename, it checks each Chroma in the files as it
 would be after the next apply. The API server checks these files too, in a dry run.`,
 		Example: `  kubectl chroma upgrade check demo --image 1.5.9
@@ -83,6 +86,10 @@ func (o *checkOptions) complete(args []string) error {
 		}
 	}
 	o.client, o.namespace, err = o.factory.ClientAndNamespace()
+	if errors.Is(err, factory.ErrNoKubeconfig) {
+		return fmt.Errorf("%w\nupgrade check needs a cluster, also with -f, because only the cluster knows which versions have opened the data.\n"+
+			"To compare two manifests without a cluster: kubectl chroma lint FILE --previous OLD_FILE", err)
+	}
 	return err
 }
 

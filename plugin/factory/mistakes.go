@@ -1,0 +1,54 @@
+package factory
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+)
+
+// annotationExample of a flag has a valid value.
+const annotationExample = "example"
+
+// SetExample gives a flag for a whole number the example that its error shows.
+func SetExample(flags *pflag.FlagSet, name, example string) {
+	_ = flags.SetAnnotation(name, annotationExample, []string{example}) // The caller has just added the flag.
+}
+
+// explainValue replaces the errors of Go's parsers, which do not say what to write instead.
+func explainValue(err error) error {
+	invalid, is := errors.AsType[*pflag.InvalidValueError](err)
+	if !is {
+		return err
+	}
+	flag := invalid.GetFlag()
+	var form string
+	switch flag.Value.Type() {
+	case "int", "int32", "int64":
+		form = "a whole number with digits only, like " + append(slices.Clip(flag.Annotations[annotationExample]), "100")[0]
+	case "duration":
+		form = "a duration with the unit s, m or h, like 10m"
+	case "bool":
+		form = "true or false"
+	default:
+		return err
+	}
+	return fmt.Errorf("--%s is %q: write %s", flag.Name, invalid.GetValue(), form)
+}
+
+// unknownCommand names what the user probably means. A word that a command claims wins over a similar spelling: list is no typo of lint.
+func unknownCommand(root *cobra.Command, typed string) error {
+	similar := root.SuggestionsFor(typed)
+	for _, command := range root.Commands() {
+		if slices.Contains(command.SuggestFor, strings.ToLower(typed)) {
+			similar = []string{command.Name()}
+		}
+	}
+	if len(similar) == 0 {
+		return fmt.Errorf("unknown command %q", typed)
+	}
+	return fmt.Errorf("unknown command %q; did you mean %s?", typed, strings.Join(similar, " or "))
+}
