@@ -35,7 +35,9 @@ METHOD is Files for a backup of a volume, and API for records that were read fro
 restore --at can reach with a backup of files. With a dash, only a restore can find them out.
 
 PROVEN is when the last backup was read back from the store. The list of one object lacks this column, because only
-the last result is kept.`,
+the last result is kept.
+
+Columns that do not fit into 120 characters follow their row on an indented line. For scripts, use -o json.`,
 		Example: `  kubectl chroma backup list -A
   kubectl chroma backup list demo`,
 		Args: factory.Arguments(0, 1, "at most one name"),
@@ -69,8 +71,7 @@ func printLast(ctx context.Context, f factory.Factory, client *cluster.Client, n
 		return err
 	}
 	list := newDocument()
-	rows := [][]terminal.Cell{terminal.Plain(
-		slices.Concat([]string{"NAMESPACE", "NAME", "SCHEDULE"}, header(), []string{"PROVEN"})...)}
+	rows := [][]string{slices.Concat([]string{"NAMESPACE", "NAME", "SCHEDULE"}, header(), []string{"PROVEN"})}
 	for _, object := range append(found, releases...) {
 		of, last := backups.OwnerOf(object), live.BackupsOf(object)
 		if last == (live.Backups{}) {
@@ -88,7 +89,7 @@ func printLast(ctx context.Context, f factory.Factory, client *cluster.Client, n
 		for _, backup := range shown {
 			item := live.DescribeBackup(object, backup)
 			row := append([]string{of.Namespace, of.Argument(), schedule}, columns(of, backup)...)
-			rows = append(rows, terminal.Plain(append(row, proofColumn(item))...))
+			rows = append(rows, append(row, proofColumn(item)))
 			if item != nil {
 				list.Items = append(list.Items, *item)
 			}
@@ -101,7 +102,12 @@ func printLast(ctx context.Context, f factory.Factory, client *cluster.Client, n
 		_, err := fmt.Fprintln(f.Streams.ErrOut, "No Chroma or ValdOperatorRelease has spec.backup.")
 		return err
 	}
-	return terminal.Table(f.Streams.Out, rows)
+	return printTable(f, rows)
+}
+
+// printTable keeps the name, the ID and the time of a backup in its row, however long the other cells are.
+func printTable(f factory.Factory, rows [][]string) error {
+	return terminal.FoldedTable(f.Streams.Out, rows, "COVERS", "CONTENTS", "IMAGE", "METHOD", "SCHEDULE", "PROVEN")
 }
 
 func newDocument() v1.BackupList {

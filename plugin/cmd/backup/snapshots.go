@@ -43,11 +43,11 @@ func printSnapshots(ctx context.Context, f factory.Factory, argument, output str
 		_, err := fmt.Fprintf(f.Streams.ErrOut, "The repository has no backups of %s.\n", change.Name(v.Object))
 		return err
 	}
-	rows := [][]terminal.Cell{terminal.Plain(header()...)}
+	rows := [][]string{header()}
 	for i := range found {
-		rows = append(rows, terminal.Plain(columns(owner, &found[i])...))
+		rows = append(rows, columns(owner, &found[i]))
 	}
-	return terminal.Table(f.Streams.Out, rows)
+	return printTable(f, rows)
 }
 
 // describeListed takes the proof from the status, because the repository does not store it.

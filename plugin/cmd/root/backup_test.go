@@ -153,6 +153,33 @@ func TestBackupList(t *testing.T) {
 	golden.Compare(t, "backup/list/json.txt", fixture.Run(t, server, "", "backup", "list", "-A", "-o", "json").String())
 }
 
+func TestBackupListFitsScreen(t *testing.T) {
+	const (
+		common = `"time":"2026-01-01T00:30:00Z","size":912345678901,"image":"ghcr.io/vecturadb/vecturadb:1.0.0-preview.10","collections":12345,"records":123456789`
+		full   = `{"snapshot":"1a2b3c4d5e6f",` + common + `,"provenAt":"2026-01-01T00:31:00Z","coversFrom":"2025-12-30T00:30:00Z","coversTo":"2026-01-01T00:29:59Z"}`
+		steps  = `{"snapshot":"57e950000000","continues":"1a2b3c4d5e6f",` + common + `}`
+	)
+	partial := `{"snapshot":"5e6f7a8b9c0d",` + common + `,"incomplete":[` + strings.Repeat(`"a-collection-with-a-long-name",`, 5) + `"notes"]}`
+	server := serveJob(t, "3", "["+full+","+steps+","+partial+"]")
+	set("Chroma", "demo", `{status: {backup: `+full+`, incompleteBackup: `+partial+`}}`)(server)
+	for _, object := range fixture.Load(t, "backup") {
+		if object.GetKind() == "Chroma" {
+			object.SetName(strings.Repeat("n", 40))
+			object.SetNamespace(strings.Repeat("s", 40))
+			server.Add(object)
+		}
+	}
+	for _, args := range []string{"-A", "demo -n default"} {
+		got := fixture.Run(t, server, "", strings.Fields("backup list "+args)...)
+		golden.Compare(t, "backup/list/wide-"+strings.Trim(strings.Fields(args)[0], "-")+".txt", got.Out)
+		for line := range strings.SplitSeq(got.Out, "\n") {
+			if len(line) > 120 || got.Code != exit.Fine {
+				t.Errorf("backup list %s: want at most 120 columns, got %q and exit code %d", args, line, got.Code)
+			}
+		}
+	}
+}
+
 // logged answers a request for a log, and the one for the Job as job does.
 func logged(text string) fixture.Fault {
 	return func(w http.ResponseWriter, r *http.Request) bool {
