@@ -61,7 +61,7 @@ func (o *Options) AddForceFlag(flags *pflag.FlagSet) {
 	flags.BoolVar(&o.Force, "force-conflicts", false, "make a change that Git or a Composition will undo")
 }
 
-// AddFollowFlags to a command that starts a server. The value of Follow is the default of --wait.
+// AddFollowFlags to a command that starts or stops a server. The value of Follow is the default of --wait.
 func (o *Options) AddFollowFlags(flags *pflag.FlagSet) {
 	flags.BoolVar(&o.Follow, "wait", o.Follow, "wait until the Chroma is ready")
 	flags.DurationVar(&o.Timeout, "timeout", 0, "how long --wait waits, like 10m; 0 means no limit")
@@ -83,6 +83,8 @@ type Action struct {
 	Write func(context.Context) error
 	// Chroma to watch after the change, if any.
 	Chroma *unstructured.Unstructured
+	// Stops says that the wait ends with a hibernated Chroma instead of a ready one.
+	Stops bool
 	// Failure ends the wait for the Chroma. Nil: only the timeout does.
 	Failure status.Failure
 	// Result of the change, after a wait that ended with this error. Nil: a ready Chroma is the result.
@@ -155,7 +157,11 @@ func (o *Options) Run(ctx context.Context, decide func(context.Context) (Action,
 		return err
 	}
 	if o.Follow {
-		err := status.Follow(ctx, o.Factory, o.Cluster, action.Chroma, o.Timeout, action.Failure)
+		follow := status.Follow
+		if action.Stops {
+			follow = status.FollowStop
+		}
+		err := follow(ctx, o.Factory, o.Cluster, action.Chroma, o.Timeout, action.Failure)
 		if action.Result != nil {
 			return action.Result(err)
 		}

@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
@@ -16,10 +18,17 @@ func Hibernate(o *Options, stop bool) func(context.Context, *live.View) (Action,
 		case !v.SingleNode():
 			return Action{}, exit.Errorf(exit.Usage, "%s is distributed, and only single-node Chromas can hibernate", name)
 		case v.Chroma.Spec.Hibernate == stop:
-			return Action{Explanation: fmt.Sprintf("spec.hibernate of %s is %t already.", name, stop)}, nil
+			action := Action{Explanation: fmt.Sprintf("spec.hibernate of %s is %t already.", name, stop)}
+			if stop && o.Follow { // The server may still be stopping, for example after a timeout of this command.
+				action.Write = func(context.Context) error { return nil }
+				action.Chroma, action.Stops, action.Failure = v.Object, true, woken
+			}
+			return action, nil
 		}
 		action := o.WithEdit(Action{Chroma: v.Object}, SpecEdit(v.Object, "hibernate", stop))
 		if stop {
+			// status --watch would wait for a ready server.
+			action.Stops, action.Failure, action.Next = true, woken, "kubectl chroma status "+Arguments(v.Object)
 			action.Question = fmt.Sprintf("Stop the server of %s? Its data is kept.", name)
 			if live.BackupsOf(v.Object).IsContinuous() {
 				action.Notes = []string{"the continuous backup ends with a last step. " +
@@ -28,4 +37,12 @@ func Hibernate(o *Options, stop bool) func(context.Context, *live.View) (Action,
 		}
 		return action, nil
 	}
+}
+
+// woken ends the wait for a stop that will not come.
+func woken(v *live.View) error {
+	if asleep, _, _ := unstructured.NestedBool(v.Object.Object, "spec", "hibernate"); asleep {
+		return nil
+	}
+	return exit.Errorf(exit.Refused, "spec.hibernate of %s is false again, so the server does not stop. If Git has this Chroma, set the field there", Name(v.Object))
 }

@@ -31,17 +31,35 @@ func (p Pending) Error() string { return string(p) }
 
 // Follow an object until it is ready and has the latest spec, for commands that have changed it. The failure can be nil.
 func Follow(ctx context.Context, f factory.Factory, client *cluster.Client, object *unstructured.Unstructured, timeout time.Duration, failure Failure) error {
-	of := target.Target{Kind: object.GroupVersionKind(), Name: object.GetName()}
-	query := Query{Factory: f, Cluster: client, Namespace: object.GetNamespace(), Target: of, Detail: Headline}
-	return query.Follow(ctx, timeout, failure)
+	return headlineOf(f, client, object).Follow(ctx, timeout, failure)
 }
 
-// Follow waits until the target is ready. It prints a line for each change, and the status at the end.
+// FollowStop follows a Chroma until it hibernates. The failure can be nil.
+func FollowStop(ctx context.Context, f factory.Factory, client *cluster.Client, object *unstructured.Unstructured, timeout time.Duration, failure Failure) error {
+	_, err := headlineOf(f, client, object).followUntil(ctx, timeout, "the server to stop", stopped, failure)
+	return err
+}
+
+func headlineOf(f factory.Factory, client *cluster.Client, object *unstructured.Unstructured) Query {
+	of := target.Target{Kind: object.GroupVersionKind(), Name: object.GetName()}
+	return Query{Factory: f, Cluster: client, Namespace: object.GetNamespace(), Target: of, Detail: Headline}
+}
+
+// Follow waits until the target is ready.
 func (q Query) Follow(ctx context.Context, timeout time.Duration, failure Failure) error {
+	last, err := q.followUntil(ctx, timeout, "a ready server that has the latest spec", settled, failure)
+	if blocked := latest(last, string(finding.UpgradeBlocked)); err == nil && blocked.Status == statusTrue {
+		return exit.Errorf(exit.Refused, "the change to the spec is blocked: %s", blocked.Reason)
+	}
+	return err
+}
+
+// followUntil the target has reached a goal. It prints a line for each change, and the status at the end.
+func (q Query) followUntil(ctx context.Context, timeout time.Duration, goal string, reached func(*live.View, v1.Status) bool, failure Failure) (v1.Status, error) {
 	var last Model
 	var failed error
 	var start startLines
-	err := q.Watch(ctx, timeout, "a ready server that has the latest spec", func(ctx context.Context) (string, bool, error) {
+	err := q.Watch(ctx, timeout, goal, func(ctx context.Context) (string, bool, error) {
 		view, err := live.Glance(ctx, q.Cluster, q.Target.Kind, q.Namespace, q.Target.Name, q.Now())
 		if err == nil {
 			err = cmp.Or(view.CompositeError(), view.TransientError())
@@ -58,7 +76,7 @@ func (q Query) Follow(ctx context.Context, timeout time.Duration, failure Failur
 		if isPending {
 			failed = nil
 		}
-		ready := settled(view, last.Status)
+		ready := reached(view, last.Status)
 		done := failed != nil || ready && !isPending
 		if done {
 			view.ReadVolume(ctx, q.Cluster)
@@ -74,13 +92,12 @@ func (q Query) Follow(ctx context.Context, timeout time.Duration, failure Failur
 	if last.Name != "" {
 		_, _ = io.WriteString(q.Streams.Out, q.Text(last))
 	}
-	if failed != nil {
-		return failed
-	}
-	if blocked := latest(last.Status, string(finding.UpgradeBlocked)); err == nil && blocked.Status == statusTrue {
-		return exit.Errorf(exit.Refused, "the change to the spec is blocked: %s", blocked.Reason)
-	}
-	return err
+	return last.Status, cmp.Or(failed, err)
+}
+
+// stopped tells whether the function has seen the server's Pod end, after the latest change of the spec.
+func stopped(v *live.View, s v1.Status) bool {
+	return !Behind(v) && s.Phase == string(chroma.PhaseHibernated)
 }
 
 // settled tells whether nothing is left to do. The phase and the conditions in the cluster count too, because other programs read them.

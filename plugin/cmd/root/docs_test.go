@@ -130,7 +130,7 @@ same permissions as the real change.
   ` + "`copy --job` needs `jobs` and `pods/log` instead of the last two. The Job itself has no permissions." + `
   ` + "To list the tenants of a single node, `copy` asks the agent with a token, also with `--job`." + `
   ` + "For a distributed Chroma, it needs `jobs` and `pods/log`. Without them, only `--all-tenants` fails." + `
-- ` + "`restart --wait`, `repair`, `compact`, `restore --wait` and `upgrade apply --wait`" + ` also need the permissions of ` + "`status`" + `.
+- ` + "`hibernate --wait`, `wake --wait`, `restart --wait`, `repair`, `compact`, `restore --wait` and `upgrade apply --wait`" + ` also need the permissions of ` + "`status`" + `.
 - ` + "`install` and `create`" + ` need permissions only with ` + "`--apply`" + `.
 
 The last table has the [API group](#api-groups) of each resource.
