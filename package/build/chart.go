@@ -109,8 +109,9 @@ func manifestTemplates() (map[string]string, error) {
 		Namespace: "{{ .Values.crossplaneNamespace }}", NamespaceValue: "{{ quote .Values.crossplaneNamespace }}",
 		Registry: "{{ .Values.registry }}", Version: "{{ .Chart.AppVersion }}", Configuration: configurationExpression, Function: functionExpression,
 		Input: `{{ include "function-chroma.input" . }}`, ProviderRepository: "{{ .Values.providerRepository }}",
-		PullSecrets:  "{{ if .Values.pullSecrets }}" + cluster.PullSecretsField + `{{ include "function-chroma.pullSecrets" . }}{{ end }}`,
-		SkipProvider: "{{ if .Values.skipProvider }}" + cluster.SkipProviderField + "true{{ end }}",
+		AggregateRoles: "{{ if .Values.aggregateRoles }}true{{ else }}false{{ end }}",
+		PullSecrets:    "{{ if .Values.pullSecrets }}" + cluster.PullSecretsField + `{{ include "function-chroma.pullSecrets" . }}{{ end }}`,
+		SkipProvider:   "{{ if .Values.skipProvider }}" + cluster.SkipProviderField + "true{{ end }}",
 	}
 	out := map[string]string{}
 	for _, file := range cluster.Files() {

@@ -118,7 +118,7 @@ func TestChartEqualsPlugin(t *testing.T) {
 	for name, values := range map[string]string{
 		"Usual":     "{}",
 		"Private":   "{registry: 'registry.example.org:5000/a.b/c_d', pullSecrets: [one, two], input: {agent: {pullSecrets: [one]}}}",
-		"OnlyHost":  "{registry: registry.example.org, claims: true, skipProvider: true, crossplaneNamespace: '123'}",
+		"OnlyHost":  "{registry: registry.example.org, claims: true, skipProvider: true, aggregateRoles: true, crossplaneNamespace: '123'}",
 		"OpenShift": "{openshift: true, openshiftProvider: true, providerRepository: registry.example.org/provider, input: {security: {assignment: Function}}}",
 		"Earlier":   "{keepDefault: true, input: {security: {runAsUser: 1000660000}, agent: {resources: {limits: {cpu: 1, memory: 1Gi}}}}}",
 		"Text":      `{input: {vald: {providerConfigName: "$(HOME) $$ {{ .Values }} \"ä\" <a>\n---\n'${version}\\", defaultTemplate: {spec: {any: [1.5, true]}}}}}`,

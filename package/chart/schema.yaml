@@ -10,6 +10,7 @@ properties:
     type: array
     items: {type: string, maxLength: 253, pattern: "^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"}
   claims: {type: boolean}
+  aggregateRoles: {type: boolean}
   openshift: {type: boolean}
   openshiftProvider: {type: boolean}
   providerRepository: {type: string, pattern: "${address}"}

@@ -11,6 +11,9 @@ pullSecrets: []
 # Makes Chroma a Crossplane claim. To change this later, first delete all Chromas and the Configuration.
 claims: false
 
+# Adds the roles function-chroma:view and function-chroma:edit to Kubernetes' roles view, edit and admin.
+aggregateRoles: false
+
 # The settings of the function for all Compositions, like images, agent and vald.
 input: {}
 
@@ -23,7 +26,7 @@ openshiftProvider: false
 # The address that Crossplane pulls provider-kubernetes from, after a rewrite by an ImageConfig. Only openshiftProvider and keepDefault use it.
 providerRepository: xpkg.crossplane.io/crossplane-contrib/provider-kubernetes
 
-# Keeps Crossplane from installing provider-kubernetes. Set it if the cluster has the provider from another registry.
+# Keeps Crossplane from installing provider-kubernetes. Set it if the cluster has the provider from another registry, or a version after 1.4.1.
 skipProvider: false
 
 # Adds the objects that earlier releases installed for provider-kubernetes, so that GitOps tools do not prune them.

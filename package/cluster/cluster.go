@@ -27,6 +27,9 @@ const OldestKubernetes = "1.30"
 // AnnotationInput on the Function has the settings of the installation. Users of the plugin may read a Function, but not its environment.
 const AnnotationInput = "chroma.fn.crossplane.io/input"
 
+// EditRole is the ClusterRole of the users who operate Chromas and Valds.
+const EditRole = "function-chroma:edit"
+
 // A File of manifests.
 type File string
 
@@ -42,7 +45,7 @@ const (
 // Files in the order in which to apply them.
 func Files() []File {
 	return []File{
-		"pruning.yaml", MemberList, "clusterrole.yaml", "admission.yaml", "provider.yaml", "runtime.yaml", "networkpolicy.yaml",
+		"pruning.yaml", MemberList, "clusterrole.yaml", "users.yaml", "admission.yaml", "provider.yaml", "runtime.yaml", "networkpolicy.yaml",
 		OpenShift, Packages, Earlier, ProviderConfig,
 	}
 }
@@ -53,6 +56,8 @@ type Blanks struct {
 	Namespace, NamespaceValue string
 	// Registry, Version and Configuration are parts of addresses.
 	Registry, Version, Configuration string
+	// AggregateRoles is true or false.
+	AggregateRoles string
 	// These are whole YAML values.
 	Function, Input, ProviderRepository string
 	// These replace a whole line, which begins with PullSecretsField or SkipProviderField. Without a value they are empty, because an
@@ -75,7 +80,7 @@ func (f File) Fill(with Blanks) (string, error) {
 	return strings.NewReplacer(
 		"namespace: "+DefaultNamespace, "namespace: "+with.NamespaceValue, DefaultNamespace, with.Namespace,
 		"${registry}", with.Registry, "${version}", with.Version, "${configuration}", with.Configuration, "${function}", with.Function,
-		"${input}", with.Input, "${providerRepository}", with.ProviderRepository,
+		"${input}", with.Input, "${providerRepository}", with.ProviderRepository, "${aggregateRoles}", with.AggregateRoles,
 		PullSecretsField+"${pullSecrets}", with.PullSecrets, SkipProviderField+"${skipProvider}", with.SkipProvider,
 	).Replace(string(text)), nil
 }

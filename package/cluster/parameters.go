@@ -40,6 +40,8 @@ type Parameters struct {
 	PullSecrets []string `json:"pullSecrets"`
 	// Claims makes Chroma a claim.
 	Claims bool `json:"claims"`
+	// AggregateRoles adds the roles for users to Kubernetes' roles view, edit and admin.
+	AggregateRoles bool `json:"aggregateRoles"`
 	// Input has the settings of the function for all Compositions.
 	Input map[string]any `json:"input"`
 	// OpenShift assigns the users of the servers.
@@ -47,7 +49,7 @@ type Parameters struct {
 	// OpenShiftProvider replaces the runtime settings of the provider that is pulled from ProviderRepository.
 	OpenShiftProvider  bool   `json:"openshiftProvider"`
 	ProviderRepository string `json:"providerRepository"`
-	// SkipProvider keeps Crossplane from installing provider-kubernetes, because the cluster has it from another address.
+	// SkipProvider keeps Crossplane from installing provider-kubernetes, because the cluster has it from another address, or in a newer version.
 	SkipProvider bool `json:"skipProvider"`
 	// KeepDefault adds the objects that earlier releases installed for the provider.
 	KeepDefault bool `json:"keepDefault"`
@@ -82,6 +84,7 @@ func (p Parameters) blanks() (Blanks, error) {
 		Registry: p.Registry, Version: p.Version, Configuration: ConfigurationName(p.Claims), Function: FunctionName(p.Registry + "/" + Name),
 		// Kubernetes would expand $(NAME) in a variable.
 		Input: strconv.Quote(strings.ReplaceAll(string(content), "$", `\u0024`)), ProviderRepository: p.ProviderRepository,
+		AggregateRoles: strconv.FormatBool(p.AggregateRoles),
 	}
 	if len(secrets) > 0 {
 		out.PullSecrets = PullSecretsField + string(pullSecrets)

@@ -28,6 +28,8 @@ type options struct {
 	with        cluster.Parameters
 	apply, wait bool
 	inputFile   string
+	// choseRoles tells --aggregate-roles=false from a forgotten flag.
+	choseRoles bool
 }
 
 // New command.
@@ -37,8 +39,8 @@ func New(f factory.Factory) *cobra.Command {
 		Use:   "install",
 		Short: "Print or apply the manifests of an installation",
 		Long: `Print the manifests of an installation in the order in which to apply them: the permissions of Crossplane and
-provider-kubernetes, the admission policies, the function's runtime settings, the MemberList definition, and the provider's
-configuration. With --version, the command also prints the function and the Configuration.
+provider-kubernetes, the roles for users, the admission policies, the function's runtime settings, the MemberList definition, and the
+provider's configuration. With --version, the command also prints the function and the Configuration.
 
 With --apply, the command applies them, and overwrites the changes of other users in these objects. With --version, it then waits
 until you can create a Chroma, and fails if the API server refuses a definition. An existing provider-kubernetes keeps its settings,
@@ -60,10 +62,12 @@ settings, so repeat --registry and the other flags.`,
 			if err := o.readInput(command.Flags()); err != nil {
 				return err
 			}
+			o.choseRoles = command.Flags().Changed("aggregate-roles")
 			return o.run(command.Context())
 		},
 	}
 	flags := command.Flags()
+	flags.BoolVar(&o.with.AggregateRoles, "aggregate-roles", false, "let everyone with Kubernetes' roles view, edit or admin use Chromas and Valds")
 	flags.BoolVar(&o.apply, "apply", false, "apply the manifests instead of printing them")
 	flags.BoolVar(&o.with.Claims, "claims", false, "install the packages that use claims")
 	flags.StringVar(&o.with.Namespace, "crossplane-namespace", cluster.DefaultNamespace, "the namespace of Crossplane")
@@ -73,7 +77,7 @@ settings, so repeat --registry and the other flags.`,
 	flags.BoolVar(&o.with.OpenShiftProvider, "openshift-provider", false, "replace the runtime settings of provider-kubernetes with those for OpenShift")
 	flags.StringSliceVar(&o.with.PullSecrets, "pull-secret", nil, "the `name` of a Secret in Crossplane's namespace")
 	flags.StringVar(&o.with.Registry, "registry", cluster.DefaultRegistry, "the registry of the packages")
-	flags.BoolVar(&o.with.SkipProvider, "skip-provider", false, "do not install provider-kubernetes: the cluster has it from another registry")
+	flags.BoolVar(&o.with.SkipProvider, "skip-provider", false, "do not install provider-kubernetes: the cluster has it from another registry, or in a newer version")
 	flags.DurationVar(&o.Timeout, "timeout", 10*time.Minute, "how long --apply waits; 0 means no limit")
 	flags.StringVar(&o.with.Version, "version", "", "the version of the packages, like v0.1.0; without it no package is installed")
 	flags.BoolVar(&o.wait, "wait", true, "with --apply and --version, wait until the packages are healthy")
@@ -103,6 +107,7 @@ func (o *options) readInput(flags *pflag.FlagSet) error {
 	file, err := inputfile.Read(o.Streams.In, o.inputFile)
 	with := &o.with
 	with.Input, with.ProviderRepository = file.Input, file.ProviderRepository
+	setDefault(flags, "aggregate-roles", &with.AggregateRoles, file.AggregateRoles)
 	setDefault(flags, "claims", &with.Claims, file.Claims)
 	setDefault(flags, "crossplane-namespace", &with.Namespace, file.Namespace)
 	setDefault(flags, "keep-default", &with.KeepDefault, file.KeepDefault)
@@ -134,6 +139,9 @@ func (o *options) action(ctx context.Context, manifests cluster.Manifests) (chan
 			return change.Action{}, err
 		}
 		if err := o.checkPackages(ctx); err != nil {
+			return change.Action{}, err
+		}
+		if err := o.checkRoles(ctx); err != nil {
 			return change.Action{}, err
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	rbacv1 "k8s.io/api/rbac/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -68,6 +69,22 @@ func (o *options) checkPackages(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// checkRoles of the previous installation. A forgotten --aggregate-roles would take the Chromas from the owners of all namespaces.
+func (o *options) checkRoles(ctx context.Context) error {
+	if o.with.AggregateRoles || o.choseRoles {
+		return nil
+	}
+	role, err := o.Cluster.Get(ctx, rbacv1.SchemeGroupVersion.WithKind("ClusterRole"), "", manifests.EditRole)
+	if apierrors.IsNotFound(err) || apierrors.IsForbidden(err) {
+		return nil
+	}
+	if err != nil || role.GetLabels()[rbacv1.GroupName+"/aggregate-to-edit"] != "true" {
+		return err
+	}
+	return exit.Errorf(exit.Refused, "the roles edit and admin include ClusterRole %s, so nothing was changed. Repeat --aggregate-roles. "+
+		"To take these permissions away, add --aggregate-roles=false", manifests.EditRole)
 }
 
 // hasOurPullSecrets says whether the plugin has applied pull secrets to a package. Those of others stay without the flag.

@@ -23,9 +23,9 @@ import (
 func TestInstallTakesInputOfLint(t *testing.T) {
 	const images = "images: {allowed: [docker.io/chromadb/*]}"
 	const values = "claims: true\nversion: v1\nregistry: example.com/a\npullSecrets: [one]\ncrossplaneNamespace: x\n" +
-		"skipProvider: true\nkeepDefault: true\nopenshift: true\nopenshiftProvider: true\nhooks: {}\ninput: {" + images + "}"
+		"aggregateRoles: true\nskipProvider: true\nkeepDefault: true\nopenshift: true\nopenshiftProvider: true\nhooks: {}\ninput: {" + images + "}"
 	const flags = "--claims --registry example.com/a --crossplane-namespace x --skip-provider --keep-default " +
-		"--openshift --openshift-provider "
+		"--openshift --openshift-provider --aggregate-roles "
 	install := func(input, flags string) fixture.Result {
 		return fixture.Run(t, nil, input, strings.Fields("install --input - "+flags)...)
 	}
@@ -239,6 +239,9 @@ func TestInstallKeepsSettings(t *testing.T) {
 		"Claims":          {reason: "The flag is repeated.", before: packages + "--claims", now: packages + "--claims"},
 		"ClaimsForgot":    {reason: "Two Configurations would define Chroma.", before: packages + "--claims", now: packages, refusal: "Repeat its --claims"},
 		"ClaimsAdded":     {reason: "Two Configurations would define Chroma.", before: packages, now: packages + "--claims", refusal: "Omit --claims"},
+		"Roles":           {reason: "The flag is repeated.", before: "--aggregate-roles", now: "--aggregate-roles"},
+		"RolesForgot":     {reason: "The teams would lose their Chromas.", before: "--aggregate-roles", refusal: "Repeat --aggregate-roles"},
+		"RolesRemoved":    {reason: "The user has chosen.", before: "--aggregate-roles", now: "--aggregate-roles=false"},
 		"Helm":            {reason: "The values of the release would be lost.", helm: true, refusal: "Use helm upgrade"},
 	}
 	for name, tc := range cases {

@@ -26,7 +26,7 @@ const (
 	block = "(?s)```bash\n(.*?)```"
 )
 
-// detour before the last section: new Pods of the gateway, and a store without a Pod.
+// detour before the last section: new Pods of the gateway and of the server, and a store without a Pod.
 // The network then refuses the connection, or has no route.
 const detour = `
 kubectl delete pod -l app.kubernetes.io/component=gateway
@@ -35,11 +35,23 @@ kubectl chroma status team --watch --timeout 2m
 [[ $(kubectl chroma status team --verbose) = *Unhealthy* ]]
 status=$(kubectl chroma status team)
 [[ $status != *Unhealthy* ]]
+kubectl chroma restart team --yes --wait
 kubectl label pod trial-store app-
 sleep 3
 [[ $(timeout 15 kubectl chroma backup list team 2>&1) = *':7070: connect: '* ]]`
 
-// TestTutorial begins without a cluster, and with a Python without packages.
+// asTeam follows the commands of docs/guides/roles.md. From here on, kubectl acts as a member of the team.
+const asTeam = `
+cp .cache/up/kubeconfig .cache/up/administrator
+sed -i 's/^  user:$/&\n    as: member\n    as-groups: [shop-team]/' .cache/up/kubeconfig
+kubectl config set-context --current --namespace=shop
+for refused in 'list chromas -n default' 'get pvc -n default' 'get nodes' 'create objects.kubernetes.m.crossplane.io'; do
+  [[ $(kubectl auth can-i $refused 2>/dev/null) = no* ]]
+done`
+
+const asAdministrator = "mv .cache/up/administrator .cache/up/kubeconfig"
+
+// TestTutorial begins without a cluster, and with a Python without packages. Its reader has only one namespace.
 func TestTutorial(t *testing.T) {
 	if found := traces(t); len(found) > 0 {
 		t.Fatalf("the test would delete your cluster. Run make down first. Found: %q", found)
@@ -49,11 +61,7 @@ func TestTutorial(t *testing.T) {
 		t.Fatalf("the tutorial would write to another server: %v", err)
 	}
 	listener.Close()
-	page, err := os.ReadFile(filepath.Join(root, "docs", "start", "tutorial.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	install, lessons, _ := strings.Cut(string(page), "\n## Create the Chroma\n")
+	install, lessons, _ := strings.Cut(page(t, "start/tutorial.md"), "\n## Create the Chroma\n")
 	up, python := printed(t, install, "`(make up && [^`]*)`")[0], t.TempDir()
 	t.Cleanup(func() {
 		shell(t, printed(t, install, "`(make down)`")...)
@@ -70,6 +78,7 @@ func TestTutorial(t *testing.T) {
 		"python3 -m venv " + python, "source " + python + "/bin/activate", printed(t, install, "`(pip install [^`]*)`")[0],
 		up + " || exit", // set -e ignores a failure before &&.
 		"export {https_proxy,HTTPS_PROXY}=" + offline.URL + " {no_proxy,NO_PROXY}=localhost,127.0.0.1",
+		printed(t, page(t, "guides/roles.md"), block)[0], asTeam,
 	}, slices.Insert(commands, len(commands)-1, detour)...)...)
 	for _, want := range printed(t, lessons, "It prints `([^`]*)`") {
 		says(t, output, "\n"+want+"\n")
@@ -80,10 +89,19 @@ func TestTutorial(t *testing.T) {
 	// After an uninstall, the cluster has Crossplane, and its registry has the packages.
 	t.Run("InstallIntoOwnCluster", func(t *testing.T) {
 		_, path, _ := strings.Cut(up, "&&")
-		shell(t, path, "kubectl wait --for=delete chroma/team chroma/before --timeout=2m", "kubectl chroma uninstall --yes")
+		shell(t, path, "kubectl wait --for=delete chroma/team chroma/before --timeout=2m", asAdministrator, "kubectl chroma uninstall --yes")
 		says(t, shell(t, path, "! kubectl chroma check"), "kubectl chroma install")
 		shell(t, path, "REGISTRY="+cluster.Registry, printed(t, install, block)[2], "kubectl chroma check")
 	})
+}
+
+func page(t *testing.T, path string) string {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join(root, "docs", path))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
 }
 
 // printed returns the first group of each match.

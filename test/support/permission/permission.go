@@ -253,6 +253,7 @@ func install() []Rule {
 		like("patch", "policy", "poddisruptionbudgets"), like("patch", "networking.k8s.io", "networkpolicies"), like("patch", groupProvider, "clusterproviderconfigs"),
 		like("patch", "", "serviceaccounts"), like("patch", "", "secrets"), like("patch", "apiextensions.crossplane.io", "managedresourceactivationpolicies"),
 		like("get", groupPackages, "deploymentruntimeconfigs"), like("get", groupPackages, "functions"), like("get", groupPackages, "configurations"), like("list", groupPackages, "providers"),
+		like("get", groupRights, "clusterroles"),
 		like("list", groupChroma, "chromas"), like("list", groupVald, "valdoperatorreleases"), like("list", groupProvider, "objects"),
 		like("get", "apiextensions.k8s.io", "customresourcedefinitions"), like("get", groupCrossplane, "compositeresourcedefinitions"),
 	}
