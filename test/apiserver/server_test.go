@@ -149,6 +149,8 @@ func open(group, version, kind, plural string, scope extv1.ResourceScope) *extv1
 		}}},
 	}}
 	crd.Name = plural + "." + group
+	// A group below k8s.io needs this annotation.
+	crd.Annotations = map[string]string{extv1.KubeAPIApprovedAnnotation: "unapproved, for a test"}
 	return crd
 }
 

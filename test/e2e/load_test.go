@@ -27,6 +27,8 @@ type application struct {
 	*scene
 
 	name, address, token string
+	// via is where all connections go. Empty: to the host of the address.
+	via string
 	// tls is nil for plain HTTP.
 	tls *tls.Config
 	// collection has the ID of the only collection with records.
@@ -70,6 +72,9 @@ func (s *scene) newApplication(name, token string, config *tls.Config) *applicat
 func (a *application) connect(token string, keepAlive bool) *http.Client {
 	transport := a.node.Transport()
 	transport.TLSClientConfig, transport.DisableKeepAlives = a.tls.Clone(), !keepAlive
+	if a.via != "" {
+		transport.DialContext = func(ctx context.Context, network, _ string) (net.Conn, error) { return a.dial(ctx, network, a.via) }
+	}
 	return &http.Client{Transport: traffic.Once{Transport: transport, Token: token}, Timeout: patience}
 }
 

@@ -22,7 +22,7 @@ import (
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
 
-// What docs/guides/troubleshooting.md promises after a Node is NotReady, and after its taint.
+// What docs/reference/figures.md promises after a Node is NotReady, and after its taint.
 const untilNodeLost, untilBack = 15 * time.Second, 30 * time.Second
 
 // evictedSoon lets Kubernetes evict the Pods of a lost Node after 25 s, instead of five minutes.
