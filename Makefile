@@ -23,12 +23,11 @@ export VERSITYGW := $(BIN)/versitygw
 # VERSION and REGISTRY of the packages.
 VERSION ?= v0.1.0
 REGISTRY ?= ghcr.io/function-chroma
-# CROSSPLANE of the cluster tests: 2.3 or 2.4.
+# CROSSPLANE of the cluster tests: 2.3 with provider-kubernetes 1.3, or 2.4 with provider-kubernetes 1.4.
 export CROSSPLANE := 2.3
-# The ends of the ranges in docs/start/install.md, as versions of conda-forge. The newest Kubernetes is 1.34 with PACKAGED, and otherwise that of
-# test/support/tools/kubernetes.
+# The ends of the ranges in docs/start/install.md, as versions of conda-forge. Only the newest Kubernetes is built from source.
 OLDEST := KUBERNETES=1.30.3 HELM_VERSION=3.18.5
-NEWEST := HELM_VERSION=4.2.0
+NEWEST := KUBERNETES=1.37 HELM_VERSION=4.2.0
 ACTIONLINT := github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 # FUZZTIME of each fuzz target, BENCHTIME of each benchmark.
 FUZZTIME ?= 10s
@@ -136,7 +135,7 @@ test-race-ci: ## Run the quick tests of the proxy and the gateway under the race
 
 # The compiler runs for a moment only: with garbage collection from 500 MiB on, it needs a seventh less CPU time.
 .PHONY: demo
-demo: ## Show an upgrade, a refused downgrade, a power failure, an undone deletion and a lost disk. You need no cluster.
+demo: ## Show growth, a refused downgrade, a power failure, an undone deletion and a lost disk. You need no cluster.
 	@[ -e $(BIN)/demo ] || echo 'The first build takes some minutes.'
 	@GOGC=off GOMEMLIMIT=500MiB go build -ldflags='-s -w' -o $(BIN)/demo ./test/demo && $(BIN)/demo
 
@@ -173,7 +172,7 @@ down: ## Delete the local cluster.
 .PHONY: lint
 lint: $(BIN)/golangci-lint ## Run golangci-lint, and actionlint on the workflows.
 	go run $(ACTIONLINT)
-	GOGC=100 $(BIN)/golangci-lint run --build-tags e2e,bench,gitops,tools,release ./...
+	GOGC=100 $(BIN)/golangci-lint run --build-tags e2e,bench,gitops,route,tools,release ./...
 
 .PHONY: vet
 vet: ## Run go vet.
@@ -273,7 +272,7 @@ LAST_RELEASE = $$(sort test/releases/testdata/*/commit.txt | tail -1 | cut -d" "
 e2e-oldest: ## Run the cluster tests with the oldest Kubernetes and Helm that we promise.
 	$(OLDEST) $(MAKE) e2e
 e2e-newest: ## Run the cluster tests with the newest Kubernetes and Helm that we promise.
-	PACKAGED= $(NEWEST) $(MAKE) e2e
+	$(NEWEST) $(MAKE) e2e
 
 .PHONY: e2e-addons e2e-tools
 e2e-addons: $(addprefix $(BIN)/,provider-kubernetes metrics-server kube-state-metrics helm-operator coredns network-policies)
@@ -294,6 +293,11 @@ e2e-gitops: ## Run the real Argo CD and Flux, and a Composition of your own. E2E
 	$(if $(E2E_ARGOCD),,$(error Set E2E_ARGOCD to a folder with argocd, application-crd.yaml and appproject-crd.yaml))
 	test/support/tools/build.sh $(BIN) source-controller kustomize-controller external-secrets function-patch-and-transform
 	$(MAKE) e2e E2E_TAGS=gitops RUN='$(or $(RUN),^Test(GitOps|OwnComposition))'
+
+.PHONY: e2e-route
+e2e-route: ## Run the example of an HTTPRoute with the real Traefik and cert-manager.
+	test/support/tools/build.sh $(BIN) traefik cert-manager
+	$(MAKE) e2e E2E_TAGS=route RUN='^TestRoute'
 
 .PHONY: e2e-tutorial
 e2e-tutorial: ## Run make up without Docker, the commands of the tutorial, and make down.

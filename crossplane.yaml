@@ -25,4 +25,5 @@ spec:
   - apiVersion: pkg.crossplane.io/v1
     kind: Provider
     package: xpkg.crossplane.io/crossplane-contrib/provider-kubernetes
-    version: ">=v1.3.1"
+    # Crossplane installs the highest match, so the range ends at the newest version that the tests have run.
+    version: ">=v1.3.1, <=v1.4.1"

@@ -21,11 +21,13 @@ jobs:
         - fuzz FUZZTIME=1m
         - applications-test
         - bench-traffic
+        - vulnerabilities
         - e2e-tutorial
+        - e2e-route
         - up-test-oldest
         # With the newest API server, which conda-forge lacks.
         - plugin-apiserver KUBERNETES=1.37 HELM_VERSION=4.2.0
-        # All cluster tests: both lines of Crossplane, and both ends of Kubernetes and Helm.
+        # All cluster tests: both ends of Crossplane, provider-kubernetes, Kubernetes and Helm.
         - e2e-oldest CROSSPLANE=2.3
         - e2e-newest CROSSPLANE=2.4
         # Chroma's official image.

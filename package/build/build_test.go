@@ -202,7 +202,7 @@ func TestStageConfiguration(t *testing.T) {
 
 			want := map[string]string{
 				"Function registry.example.org/team/function-chroma":                 ">=v1.2.3",
-				"Provider xpkg.crossplane.io/crossplane-contrib/provider-kubernetes": ">=v1.3.1",
+				"Provider xpkg.crossplane.io/crossplane-contrib/provider-kubernetes": ">=v1.3.1, <=v1.4.1",
 			}
 			if diff := cmp.Diff(want, dependencies); diff != "" {
 				t.Errorf("stageConfiguration(...): -want dependencies, +got dependencies:\n%s", diff)

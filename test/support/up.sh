@@ -55,7 +55,7 @@ up_kind() {
   kubectl=$(type -ap kubectl | grep -v '/\.cache/up/kubectl$' | sed -n 1p) || fail 'install kubectl first'
   wrap_kubectl "$kubectl"
   say 'starting a kind cluster, with Crossplane and the packages of this checkout. This takes some minutes'
-  GOBIN=$BIN go install sigs.k8s.io/kind@v0.30.0
+  GOBIN=$BIN go install sigs.k8s.io/kind@v0.33.0
   # Without config_path, containerd 2.1 ignores this folder, and pulls from the registry with HTTPS.
   local hosts=/etc/containerd/certs.d
   "$BIN/kind" create cluster --name "$name" --wait 3m --config - <<END

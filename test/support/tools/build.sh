@@ -14,11 +14,12 @@ shift
 
 export CGO_ENABLED=0
 
+# The oldest Crossplane runs with the oldest provider, and the newest with the newest.
 case ${CROSSPLANE:-2.3} in
-  2.3) core=$here ;;
+  2.3) core=$here provider=$here/provider-kubernetes ;;
   2.4)
-    core=$here/crossplane-2.4
-    export GOTOOLCHAIN=auto # It needs a newer Go than the project.
+    core=$here/crossplane-2.4 provider=$here/provider-kubernetes-1.4
+    export GOTOOLCHAIN=auto # Both need a newer Go than the project.
     ;;
   *) say "CROSSPLANE is $CROSSPLANE: set it to 2.3 or 2.4"; exit 2 ;;
 esac
@@ -40,6 +41,7 @@ take_packaged() {
       names=(kubernetes-server kubernetes-node kubernetes-client) asked=${KUBERNETES:-} version=${KUBERNETES:-1.34.3}
       ;;
     helm) names=(kubernetes-helm) asked=${HELM_VERSION:-} version=${HELM_VERSION:-4.2.0} ;;
+    traefik) names=(traefik) asked=3.7.1 version=3.7.1 ;; # Go cannot download all of its modules.
     *) return 1 ;;
   esac
   [ -n "$asked${PACKAGED:-}" ] || return 1
@@ -96,7 +98,7 @@ for tool in "$@"; do
       variables="-X main.version=${version#v}"
       ;;
     provider-kubernetes)
-      module=$here/provider-kubernetes
+      module=$provider
       package=github.com/crossplane-contrib/provider-kubernetes/cmd/provider
       ;;
     kube-state-metrics)
@@ -115,8 +117,8 @@ for tool in "$@"; do
       module=$here/helm
       package=./chart-render
       ;;
-    coredns)
-      module=$here/coredns
+    cert-manager | coredns)
+      module=$here/$tool
       package=.
       ;;
     network-policies | metrics-server)
