@@ -10,9 +10,11 @@ spec:
   # Enough for half a million vectors with 384 dimensions: see docs/start/sizing.md.
   storage:
     size: 10Gi
+    maxSize: 100Gi
   resources:
     requests: {cpu: 250m, memory: 2Gi}
     limits: {memory: 2Gi}
+  maxMemory: 8Gi
   exactSearch: true
   access:
     tokensSecret: {name: team-tokens}

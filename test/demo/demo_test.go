@@ -42,6 +42,7 @@ func TestDemo(t *testing.T) {
 		t.Fatal(err)
 	}
 	for command, want := range map[string]string{
+		"chroma status demo | grep -E 'Gi":     "20Gi",
 		"chroma status demo | grep -E 'Wanted": "blocked: DowngradeChangesFormat",
 		"chroma check demo":                    "searched 1 of 1",
 		"chroma history demo":                  "The deletion of 1,000 records of documents",

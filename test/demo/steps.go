@@ -32,8 +32,8 @@ type step struct {
 func steps() []step {
 	return []step{
 		{"A Chroma starts", start},
-		{"It is upgraded", upgradeChroma},
-		{"The old file is applied again, and the downgrade is refused", downgrade},
+		{"An import fills the volume, and the volume grows", grow},
+		{"The Chroma is upgraded, and the old file cannot downgrade it", downgrade},
 		{"The power fails, and the index is repaired", powerFailure},
 		{"A job deletes half of the records, and one command brings them back", restoreRecords},
 		{"The disk is lost, and a new one has the last writes", lostDisk},
@@ -68,7 +68,7 @@ kind: Chroma
 metadata: {name: demo, namespace: default}
 spec:
   image: docker.io/chromadb/chroma:1.4.1
-  storage: {size: 10Gi}
+  storage: {size: 10Gi, maxSize: 100Gi}
 `
 
 const withBackup = `apiVersion: chroma.chromadotnet.org/v1alpha1
@@ -76,7 +76,7 @@ kind: Chroma
 metadata: {name: demo, namespace: default}
 spec:
   image: docker.io/chromadb/chroma:1.5.9
-  storage: {size: 10Gi}
+  storage: {size: 10Gi, maxSize: 100Gi}
   backup: {schedule: "0 3 * * *", repositorySecret: {name: demo-backup}}
 `
 
@@ -85,7 +85,7 @@ kind: Chroma
 metadata: {name: demo, namespace: default}
 spec:
   image: docker.io/chromadb/chroma:1.5.9
-  storage: {size: 10Gi}
+  storage: {size: 10Gi, maxSize: 100Gi}
   backup: {schedule: "0 3 * * *", repositorySecret: {name: demo-backup}, continuous: {interval: 2s}}
 `
 
@@ -100,12 +100,8 @@ func start(ctx context.Context, d *demo) error {
 	return nil
 }
 
-func upgradeChroma(ctx context.Context, d *demo) error {
-	d.kubectl(ctx, "chroma upgrade apply demo --image 1.5.9 --wait --yes")
-	return nil
-}
-
 func downgrade(ctx context.Context, d *demo) error {
+	d.kubectl(ctx, "chroma upgrade apply demo --image 1.5.9 --wait --yes")
 	if err := d.apply(manifest); err != nil {
 		return err
 	}

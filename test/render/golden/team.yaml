@@ -81,6 +81,8 @@ status:
     id: on-create
     phase: Filling
     time: "2024-01-01T00:00:00Z"
+  sizes:
+    storage: 10Gi
 ---
 apiVersion: v1
 kind: Service
