@@ -27,8 +27,13 @@ const OldestKubernetes = "1.30"
 // AnnotationInput on the Function has the settings of the installation. Users of the plugin may read a Function, but not its environment.
 const AnnotationInput = "chroma.fn.crossplane.io/input"
 
-// EditRole is the ClusterRole of the users who operate Chromas and Valds.
-const EditRole = "function-chroma:edit"
+// The ClusterRoles for users that the plugin names.
+const (
+	// EditRole operates Chromas and Valds.
+	EditRole = "function-chroma:edit"
+	// ClusterViewRole reads what the plugin needs outside a namespace.
+	ClusterViewRole = "function-chroma:cluster-view"
+)
 
 // A File of manifests.
 type File string

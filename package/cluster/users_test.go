@@ -56,9 +56,9 @@ func TestRolesAggregateOnlyOnRequest(t *testing.T) {
 func TestUsersWriteOnlyOurKinds(t *testing.T) {
 	roles := rolesOf(t, Parameters{})
 	for name, want := range map[string][]string{
-		"function-chroma:view":         nil,
-		"function-chroma:cluster-view": nil,
-		EditRole:                       {"chromas", "valdoperatorreleases", "memberlists"},
+		"function-chroma:view": nil,
+		ClusterViewRole:        nil,
+		EditRole:               {"chromas", "valdoperatorreleases", "memberlists"},
 	} {
 		var got []string
 		for _, rule := range roles[name].Rules {

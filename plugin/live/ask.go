@@ -17,7 +17,6 @@ import (
 	"github.com/function-chroma/function-chroma/function/composition"
 	"github.com/function-chroma/function-chroma/function/composition/observe"
 	"github.com/function-chroma/function-chroma/function/feature/backup"
-	"github.com/function-chroma/function-chroma/function/shared/nodes"
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/finding"
@@ -179,10 +178,12 @@ func (v *View) source(client *cluster.Client, about subject) predict.Source {
 			return assumed, nil
 		case forbidden && name == backup.AskAccount:
 			return assumed, nil
-		case forbidden && name == nodes.Question(wanted.Name):
+		case forbidden && kind == cluster.Node() && wanted.Name != "":
 			return v.inferNode(wanted.Name), nil
 		case forbidden && about == onlyImage:
 			return nil, nil
+		case forbidden && wanted.Namespace == "":
+			return nil, fmt.Errorf("%w. %s", err, adviceOnRole)
 		case err != nil:
 			return nil, err
 		}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/function-chroma/function-chroma/internal/cluster"
@@ -19,6 +20,8 @@ type Machinery struct {
 	Composition Composition
 	// CompositionMissing: the object names no Composition, or one that does not exist.
 	CompositionMissing bool
+	// Forbidden: the user may not read the Composition.
+	Forbidden bool
 	// Step of the Composition that calls the function, nil when unknown.
 	Step *pipeline.Step
 	// Function object and its current revision. Nil: it does not exist, or cannot be read.
@@ -51,6 +54,9 @@ func CompositionOf(object *unstructured.Unstructured) Composition {
 // errNoSettings says that the function may decide otherwise in the cluster.
 var errNoSettings = errors.New("the plugin cannot read the settings of the function, and uses the defaults")
 
+// adviceOnRole is for a user who has only a namespace.
+const adviceOnRole = "Ask an administrator for the role " + manifests.ClusterViewRole
+
 // ReadMachinery of an object. What cannot be read is noted.
 func ReadMachinery(ctx context.Context, client *cluster.Client, object *unstructured.Unstructured, note func(error)) Machinery {
 	m := Machinery{Composition: CompositionOf(object)}
@@ -63,6 +69,10 @@ func ReadMachinery(ctx context.Context, client *cluster.Client, object *unstruct
 		return m
 	}
 	composition, err := client.Find(ctx, kind, "", name)
+	if m.Forbidden = apierrors.IsForbidden(err); m.Forbidden {
+		note(errors.New("the plugin assumes the default settings of the function, because you lack the role " + manifests.ClusterViewRole))
+		return m
+	}
 	if err != nil {
 		note(fmt.Errorf("%w: %w", errNoSettings, err))
 		return m

@@ -18,6 +18,8 @@ import (
 func (c *checker) function(ctx context.Context, v *live.View) {
 	const name = "Function"
 	switch step, of := v.Machinery.Step, v.Machinery; {
+	case of.Forbidden:
+		c.addf(name, skipped, "you lack the role %s", manifests.ClusterViewRole)
 	case step == nil:
 		c.addf(name, warning, "unknown: the Composition cannot be read, or Crossplane has not chosen one yet")
 	case of.FunctionMissing:

@@ -22,6 +22,7 @@ func TestRestart(t *testing.T) {
 		"Client":          {Reason: "A client-side dry run prints what would be deleted.", State: "ready", Args: args("--dry-run", "client")},
 		"ServerDry":       {Reason: "The API server checks a server-side dry run.", State: "ready", Args: args("--dry-run", "server")},
 		"Claim":           {Reason: "The Pod of a Chroma that is a Crossplane claim is restarted like any other.", State: "claim-backed", Args: args("--yes"), Writes: 1},
+		"OneNamespace":    {Reason: "The Pod shows whether its Node is lost.", State: "ready", Args: args("--yes"), Fault: fixture.Forbid("/nodes"), Writes: 1},
 		"ClaimUnread": {
 			Reason: "Without reading the PVC, the command cannot tell whether the data would be kept.", State: "ready", Args: args("--yes"), Fault: fixture.Forbid("/persistentvolumeclaims"),
 			Code: exit.Error,

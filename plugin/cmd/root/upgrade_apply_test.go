@@ -54,7 +54,7 @@ func TestApply(t *testing.T) {
 		"NotAsked": {Reason: "Without a terminal, --yes is required.", State: "ready", Args: newer(), Code: exit.Usage},
 		"Client":   {Reason: "A client-side dry run changes nothing.", State: "ready", Args: newer("--dry-run", "client")},
 		"Server":   {Reason: "A server-side dry run changes nothing.", State: "ready", Args: newer("--dry-run", "server")},
-		"Notes":    {Reason: "The command prints what it could not read before it asks.", State: "ready", Args: newer("--yes"), Fault: fixture.Forbid("/compositionrevisions/"), Want: "note: the plugin cannot read the settings of the function", Writes: 1},
+		"Notes":    {Reason: "The command prints what it could not read before it asks.", State: "ready", Args: newer("--yes"), Fault: fixture.Forbid("/compositionrevisions/"), Want: "note: the plugin assumes the default settings of the function", Writes: 1},
 		"GitOps": {
 			Reason: "A GitOps controller would restore the old image. --yes does not override that.", State: "ready", Before: argo, Args: newer("--yes"),
 			Code: exit.Refused, Want: "argocd-controller will undo this change",

@@ -263,7 +263,7 @@ func TestCommonNoteIsWrittenOnce(t *testing.T) {
 	server := fixture.Serve(t, objects...)
 	server.Fault = fixture.Forbid("/compositionrevisions/")
 	got := fixture.Run(t, server, "", "upgrade", "check", "-A", "--image", repository+"1.5.8")
-	if count := strings.Count(got.Err, "cannot read the settings"); count != 1 {
+	if count := strings.Count(got.Err, "assumes the default settings"); count != 1 {
 		t.Errorf("want one note for all three, got %d:\n%s", count, got)
 	}
 }

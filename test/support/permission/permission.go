@@ -152,7 +152,7 @@ func decided(rules []Rule, more ...string) []Rule {
 
 // restarting a single-node server, but only if the function would start the next one.
 func restarting() []Rule {
-	return decided(append(deciding(), need("delete", "", "pods")), "list pods", "get nodes")
+	return decided(append(deciding(), need("delete", "", "pods")), "list pods")
 }
 
 const (
@@ -184,7 +184,7 @@ func Commands() []Command {
 			like("list", groupPackages, "functions"), like("list", groupPackages, "configurations"), like("list", groupPackages, "providers"),
 			like("list", "", "secrets"), like("list", groupChroma, "chromas"),
 		), vald())},
-		{"compact", decided(append(withAgent(deciding()), patch), "list pods", "get nodes")},
+		{"compact", decided(append(withAgent(deciding()), patch), "list pods")},
 		{"completion", []Rule{
 			like("list", groupChroma, "chromas"), like("list", groupVald, "valdoperatorreleases"), like("list", "", "persistentvolumeclaims"), like("list", "", "namespaces"),
 			like("get", groupChroma, "chromas"), like("get", "", "secrets"),
