@@ -69,7 +69,6 @@ func controlPlaneSpecs(options Options) []spec {
 			"--service-account-private-key-file=" + pki("sa.key"), "--root-ca-file=" + pki("ca.crt"),
 			"--cluster-signing-cert-file=" + pki("ca.crt"), "--cluster-signing-key-file=" + pki("ca.key"),
 			"--allocate-node-cidrs=false", "--leader-elect=false", "--pvclaimbinder-sync-period=2s",
-			"--controllers=*,-cloud-node-lifecycle",
 		}},
 		{name: scheduler, program: binary(scheduler), arguments: []string{
 			"--kubeconfig=" + pki("scheduler.kubeconfig"), "--bind-address=127.0.0.1", "--leader-elect=false",
