@@ -79,19 +79,39 @@ def compare(ports: list[str]) -> None:
         numpy.testing.assert_allclose(old["distances"], new["distances"], rtol=1e-4, atol=1e-5, err_msg=name)
 
 
+def distances(space: str, query: list[float], vectors: Any) -> Any:
+    if space == "l2":
+        return ((vectors - query) ** 2).sum(axis=1)
+    lengths = numpy.linalg.norm(vectors, axis=1) * numpy.linalg.norm(query) if space == "cosine" else 1
+    return 1 - vectors @ query / lengths
+
+
 def search(ports: list[str]) -> None:
-    """Compares two searches with few matches in each large collection. The second port is that of the proxy."""
+    """Checks two searches with few matches in each large collection. The second port is that of the proxy.
+
+    Chroma's own search misses neighbours in the space ip, so numpy names the nearest records.
+    """
     headers = {"Authorization": "Bearer admin"}
     server, proxy = (chromadb.HttpClient("127.0.0.1", int(port), headers=headers, settings=SETTINGS.copy()) for port in ports)
+    parts = ["documents", "metadatas", "embeddings"]
     for name in ["marked-l2", "marked-cosine", "marked-ip", "unmarked-cosine", "mismarked-l2"]:
         for where in [{"v": {"$lt": 5}}, {"v": {"$gte": 1990}}]:
             queries = [vector() for _ in range(3)]
-            include = ["distances", "documents", "metadatas", "embeddings"]
-            want, got = (c.get_collection(name).query(queries, n_results=4, where=where, include=include) for c in (server, proxy))
-            for part in ["ids", "documents", "metadatas"]:
-                assert want[part] == got[part], (name, where, part)
-            for part in ["distances", "embeddings"]:
-                numpy.testing.assert_allclose(want[part], got[part], rtol=1e-4, atol=1e-5, err_msg=name)
+            matches = server.get_collection(name).get(where=where, include=parts)
+            own, got = (c.get_collection(name).query(queries, n_results=4, where=where, include=["distances", *parts]) for c in (server, proxy))
+            for i, query in enumerate(queries):
+                true = distances(name.split("-")[1], query, matches["embeddings"])
+                nearest = numpy.argsort(true)[:4]
+                for part in ["ids", "documents", "metadatas"]:
+                    assert [matches[part][j] for j in nearest] == got[part][i], (name, where, part)
+                assert_close(matches["embeddings"][nearest], got["embeddings"][i], name)
+                assert_close(true[nearest], got["distances"][i], name)
+                # The distances of Chroma's own results show that it uses the same space.
+                assert_close([true[matches["ids"].index(one)] for one in own["ids"][i]], own["distances"][i], name)
+
+
+def assert_close(want: Any, got: Any, name: str) -> None:
+    numpy.testing.assert_allclose(got, want, rtol=1e-4, atol=1e-5, err_msg=name)
 
 
 if __name__ == "__main__":
