@@ -29,7 +29,7 @@ const AnnotationInput = "chroma.fn.crossplane.io/input"
 
 // The ClusterRoles for users that the plugin names.
 const (
-	// EditRole operates Chromas and Valds.
+	// EditRole operates Chromas.
 	EditRole = "function-chroma:edit"
 	// ClusterViewRole reads what the plugin needs outside a namespace.
 	ClusterViewRole = "function-chroma:cluster-view"

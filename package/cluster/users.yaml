@@ -31,10 +31,7 @@ rules:
   resources: [chromas]
   verbs: [get, list, watch, create, update, patch, delete, deletecollection]
 - apiGroups: [vald.vdaas.org]
-  resources: [valdoperatorreleases]
-  verbs: [get, list, watch, create, update, patch, delete, deletecollection]
-- apiGroups: [vald.vdaas.org]
-  resources: [valdreleases]
+  resources: [valdoperatorreleases, valdreleases]
   verbs: [get, list, watch]
 # kubectl chroma delete removes the MemberLists of a distributed Chroma.
 - apiGroups: [chroma.cluster]
@@ -44,6 +41,18 @@ rules:
 - apiGroups: [kubernetes.m.crossplane.io]
   resources: [objects]
   verbs: [get, list, watch]
+---
+# The overlay of a Vald can name ClusterRoles and PriorityClasses, which Vald's operator then creates. So this role is never aggregated.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: function-chroma:edit-vald
+  labels:
+    app.kubernetes.io/name: function-chroma
+rules:
+- apiGroups: [vald.vdaas.org]
+  resources: [valdoperatorreleases]
+  verbs: [get, list, watch, create, update, patch, delete, deletecollection]
 ---
 # What the plugin reads outside a namespace. This role works only in a ClusterRoleBinding.
 apiVersion: rbac.authorization.k8s.io/v1

@@ -12,6 +12,8 @@ import (
 	"github.com/function-chroma/function-chroma/test/support/permission"
 )
 
+const valdRole = "function-chroma:edit-vald"
+
 // rolesOf an installation by name.
 func rolesOf(t *testing.T, with Parameters) map[string]rbacv1.ClusterRole {
 	t.Helper()
@@ -58,7 +60,8 @@ func TestUsersWriteOnlyOurKinds(t *testing.T) {
 	for name, want := range map[string][]string{
 		"function-chroma:view": nil,
 		ClusterViewRole:        nil,
-		EditRole:               {"chromas", "valdoperatorreleases", "memberlists"},
+		EditRole:               {"chromas", "memberlists"},
+		valdRole:               {"valdoperatorreleases"},
 	} {
 		var got []string
 		for _, rule := range roles[name].Rules {
@@ -74,13 +77,13 @@ func TestUsersWriteOnlyOurKinds(t *testing.T) {
 
 // TestRolesCoverThePlugin for the custom resources in a namespace, which Kubernetes' role admin lacks.
 func TestRolesCoverThePlugin(t *testing.T) {
-	granted := permissions{}
-	granted.grant(rolesOf(t, Parameters{})[EditRole].Rules...)
+	granted, roles := permissions{}, rolesOf(t, Parameters{})
+	granted.grant(slices.Concat(roles[EditRole].Rules, roles[valdRole].Rules)...)
 	namespaced := []string{"chromas", "valdoperatorreleases", "valdreleases", "memberlists", "objects"}
 	for _, command := range permission.Commands() {
 		for _, rule := range command.Rules {
 			if slices.Contains(namespaced, rule.Resource) && !slices.Contains(granted[rule.Group+"/"+rule.Resource], rule.Verb) {
-				t.Errorf("%s must %s %s, which %s does not allow", command.Name, rule.Verb, rule.Resource, EditRole)
+				t.Errorf("%s must %s %s, which no role allows", command.Name, rule.Verb, rule.Resource)
 			}
 		}
 	}

@@ -67,7 +67,7 @@ settings, so repeat --registry and the other flags.`,
 		},
 	}
 	flags := command.Flags()
-	flags.BoolVar(&o.with.AggregateRoles, "aggregate-roles", false, "let everyone with Kubernetes' roles view, edit or admin use Chromas and Valds")
+	flags.BoolVar(&o.with.AggregateRoles, "aggregate-roles", false, "let everyone with Kubernetes' roles view, edit or admin use Chromas")
 	flags.BoolVar(&o.apply, "apply", false, "apply the manifests instead of printing them")
 	flags.BoolVar(&o.with.Claims, "claims", false, "install the packages that use claims")
 	flags.StringVar(&o.with.Namespace, "crossplane-namespace", cluster.DefaultNamespace, "the namespace of Crossplane")
