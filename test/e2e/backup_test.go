@@ -109,8 +109,7 @@ func TestBackup(t *testing.T) {
 	s.searches("chroma run", client.New(running.URL), saved)
 	s.finds("demo-copy", saved)
 
-	s.chromaCommand(0, "hibernate", "demo", "--yes")
-	s.waitCondition("demo", "ServerReady", "False", "Hibernated")
+	s.chromaCommand(0, "hibernate", "demo", "--yes", "--wait", "--timeout", "2m")
 	if pod := s.pod("demo"); pod != nil {
 		t.Errorf("Pod %s runs while the Chroma hibernates", pod.Name)
 	}

@@ -209,6 +209,7 @@ func (g *guarded) hibernateAndWake() {
 	node := g.pod(g.name).Spec.NodeName
 	g.hibernate = true
 	g.applySpec()
+	g.chromaCommand(0, "hibernate", g.name, "--wait", "--timeout", "2m")
 	g.waitCondition(g.name, "ServerReady", "False", "Hibernated")
 	g.waitPodsGone([]string{chroma.PodName(g.name)})
 	answers("503 from the hibernated Chroma", http.StatusServiceUnavailable)

@@ -19,8 +19,9 @@ func TestHibernateWaits(t *testing.T) {
 		want  string
 	}{
 		"Stops":   {"ready", func(s *fixture.Server) { s.Become(asleep) }, exit.Fine, "Hibernated"},
-		"Runs":    {"ready", func(*fixture.Server) {}, exit.TimedOut, "timed out waiting for the server to stop"},
+		"Runs":    {"ready", set("Chroma", "demo", `{metadata: {generation: 100}}`), exit.TimedOut, "timed out waiting for the server to stop"},
 		"Undone":  {"ready", set("Chroma", "demo", `{spec: {hibernate: false}}`), exit.Refused, "is false again"},
+		"Kept":    {"pvc-terminating", set("Chroma", "demo", `{metadata: {generation: 1}}`), exit.Refused, "cannot stop the server"},
 		"Stopped": {"hibernated", nil, exit.Fine, "Hibernated"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -45,7 +46,7 @@ func TestHibernateWaits(t *testing.T) {
 
 func TestHibernateWaitsAgainAfterTimeout(t *testing.T) {
 	server := fixture.Serve(t, fixture.Load(t, "ready")...)
-	set("Chroma", "demo", `{spec: {hibernate: true}}`)(server)
+	set("Chroma", "demo", `{metadata: {generation: 100}, spec: {hibernate: true}}`)(server)
 	got := fixture.Run(t, server, "", strings.Fields("hibernate demo -n default --wait --timeout 5s")...)
 	if got.Code != exit.TimedOut || len(server.Writes()) > 0 {
 		t.Errorf("want a timeout and no write while the server runs, got:\n%s", got)
