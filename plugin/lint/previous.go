@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/apis/definition"
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
@@ -57,7 +58,7 @@ func changedImmutables(of subject, earlier manifest.Object) (problems []manifest
 		return nil // refusedByAPIServer reports it.
 	}
 	for _, refusal := range validator.Validate(render.AsNew(of.Unstructured).Object, render.AsNew(earlier.Unstructured).Object) {
-		if refusal.Field == "spec.mode" || refusal.Field == "spec.storage.storageClass" {
+		if slices.Contains([]string{"spec.mode", "spec.storage.storageClass", "spec.storage.source"}, refusal.Field) {
 			problems = append(problems, manifest.Problem{Reason: finding.InvalidObject, Field: refusal.Field, Message: messageOf(refusal)})
 		}
 	}
@@ -75,12 +76,18 @@ func shrunkVolume(before, after *chroma.Storage) []manifest.Problem {
 
 // movedStores only warns, because the function asks the stores themselves: a new address can lead to the same data.
 func movedStores(object, earlier manifest.Object) (problems []manifest.Problem) {
-	for _, field := range []string{"postgres.host", "postgres.database", "objectStorage.s3.bucket"} {
+	defaults, err := definition.NewDefaults()
+	if err != nil {
+		return notCompared("", err.Error())
+	}
+	before, after := earlier.DeepCopy(), object.DeepCopy()
+	defaults.Default(before.Object)
+	defaults.Default(after.Object)
+	for _, field := range []string{"postgres.host", "postgres.port", "postgres.database", "objectStorage.s3.endpoint", "objectStorage.s3.bucket"} {
 		field = "spec.distributed." + field
 		path := strings.Split(field, ".")
-		// An omitted field has a default, which the other file may only spell out.
-		if from, to := store.Text(earlier.Unstructured, path...), store.Text(object.Unstructured, path...); from != "" && to != "" && from != to {
-			problems = append(problems, notCompared(field, "only the cluster knows whether "+to+" has the data of "+from+
+		if !store.Same(store.At[any](before, path...), store.At[any](after, path...)) {
+			problems = append(problems, notCompared(field, "this field has changed, and only the cluster knows whether it still leads to the same data"+
 				". If not, the function refuses the change. See: kubectl chroma explain "+string(finding.DataChange))...)
 		}
 	}

@@ -55,8 +55,10 @@ func refusedImage(before chroma.ChromaSpec, after *chroma.Chroma, images setting
 	if before.Image == "" {
 		ran = "the default image"
 	}
-	// A Chroma keeps the default image of the day of its creation, which can be older than that of today.
-	return []manifest.Problem{{Reason: refused.Reason, Field: field, Warning: before.Image == "", Message: message + " " + assuming(ran) + " " + askCluster}}
+	message += " " + assuming(ran) + " If it never started, or if you will restore a backup, add no annotation. " + askCluster
+	// A Chroma keeps the default image of the day of its creation, and an unknown version can be a mistyped tag.
+	isDoubtful := before.Image == "" || !from.Known()
+	return []manifest.Problem{{Reason: refused.Reason, Field: field, Warning: isDoubtful, Message: message}}
 }
 
 // versionOf an image, even if the settings no longer allow its repository.

@@ -27,6 +27,7 @@ func TestLintComparesChromas(t *testing.T) {
 	const (
 		downgrade = `chroma.chromadotnet.org/allow-downgrade: "true"`
 		format    = `chroma.chromadotnet.org/allow-format-downgrade: "1.4.1"`
+		source    = "source: {backup: {of: a, snapshot: latest, repositorySecret: {name: b}}}"
 	)
 	at := func(version string) string { return singleNodeWith("docker.io/chromadb/chroma:" + version) }
 	current, byDefault := at("1.5.9"), strings.Replace(singleNodeWith(""), ", image: ''", "", 1)
@@ -49,6 +50,10 @@ func TestLintComparesChromas(t *testing.T) {
 		"grown":          {current, strings.Replace(current, "size: 2Gi", "size: 3Gi", 1), "", ""},
 		"shrunk":         {current, strings.Replace(current, "size: 2Gi", "size: 1Gi", 1), "", "warning StorageNotShrunk"},
 		"class":          {current, strings.Replace(current, "size: 2Gi", "size: 2Gi, storageClass: a", 1), "", "error InvalidObject"},
+		"mistyped":       {at("1.5.19"), current, "", "warning DowngradeChangesFormat"},
+		"source":         {current, strings.Replace(current, "size: 2Gi", "size: 2Gi, "+source, 1), "", "error InvalidObject"},
+		"other-database": {distributedWith("52ce844"), strings.Replace(distributedWith("52ce844"), "host: pg", "host: pg, database: b", 1), "", "warning ChangeNotCompared"},
+		"same-database":  {distributedWith("52ce844"), strings.Replace(distributedWith("52ce844"), "host: pg", "host: pg, database: sysdb, port: 5432", 1), "", ""},
 		"mode":           {distributedWith("52ce844"), current, "", "error InvalidObject"},
 		"commit-newer":   {distributedWith("93652ec"), distributedWith("52ce844"), "", ""},
 		"commit-older":   {distributedWith("52ce844"), distributedWith("93652ec"), "", "error Downgrade"},
