@@ -18,7 +18,7 @@ func Lint() []Entry {
 		check(DoubtfulAnnotation, "An annotation has no effect, or does not belong in Git.", "Correct or remove it."),
 		check(NoMemoryLimit, "Without a memory limit, a server can exhaust its Node, and no alert warns you.", "Set spec.resources.limits.memory."),
 		check(BackupsNeverDeleted, "Without spec.backup.keep, no backup is ever deleted, so the repository grows without a limit.",
-			"Set spec.backup.keep, like {daily: 7, weekly: 4, monthly: 6}."),
+			"Set spec.backup.keep, like {last: 3, daily: 7, weekly: 4, monthly: 6}."),
 		check(CeilingTooLow, "spec.storage.maxSize or spec.maxMemory is below the present size, which then never grows.", "Raise the ceiling, or remove it."),
 		check(QuotaTooSmall, "A ResourceQuota of the files would refuse a PVC.", "Raise the quota, or request less."),
 		check(IneffectiveTokens, "A Secret does not give its clients the access that it seems to give.", correct),

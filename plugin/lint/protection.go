@@ -49,7 +49,7 @@ func keptForever(of subject) []manifest.Problem {
 	}
 	return []manifest.Problem{{
 		Field: "spec.backup", Warning: true,
-		Message: "no backup is ever deleted, so the repository grows without a limit. Set spec.backup.keep, like {daily: 7, weekly: 4, monthly: 6}.",
+		Message: "no backup is ever deleted, so the repository grows without a limit. Set spec.backup.keep, like {last: 3, daily: 7, weekly: 4, monthly: 6}.",
 	}}
 }
 

@@ -51,7 +51,7 @@ created the first token.
 
 --backup-secret sets spec.backup.restoreOnCreate, so the same manifest brings the data back after a disaster. It also
 sets spec.backup.continuous, which saves new writes every 10 seconds. And it sets spec.backup.keep, so that the repository
-does not grow for ever: 7 daily, 4 weekly and 6 monthly backups stay.
+does not grow for ever: the last 3 backups stay, and 7 daily, 4 weekly and 6 monthly ones.
 
 --mode distributed needs --postgres and --bucket. The command then sizes the compactors and the query services for
 --vectors, and spreads the components over two Nodes. Such a Chroma has no volume, and no continuous backup.

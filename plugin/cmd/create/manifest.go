@@ -105,7 +105,8 @@ func (w wish) manifest(namespace string) *unstructured.Unstructured {
 	if w.backupSecret != "" {
 		backup := fields{
 			"schedule": w.schedule, "repositorySecret": fields{"name": w.backupSecret}, "restoreOnCreate": true,
-			"keep": fields{"daily": int64(7), "weekly": int64(4), "monthly": int64(6)},
+			// Without last, the next backup of the day would delete the one from before an upgrade.
+			"keep": fields{"last": int64(3), "daily": int64(7), "weekly": int64(4), "monthly": int64(6)},
 		}
 		if !w.isDistributed() {
 			backup["continuous"] = fields{}
@@ -180,7 +181,7 @@ func (w wish) notes() (notes []string) {
 	if w.backupSecret != "" {
 		notes = append(notes, "the server starts when the repository in Secret "+w.backupSecret+" answers. "+
 			"If it has backups with this namespace and name, the Chroma restores the latest one",
-			"7 daily, 4 weekly and 6 monthly backups of this Chroma stay, and its other backups are deleted. To keep more, raise spec.backup.keep")
+			"this Chroma keeps its last 3 backups, and 7 daily, 4 weekly and 6 monthly ones. It deletes the others. To keep more, raise spec.backup.keep")
 	}
 	return notes
 }

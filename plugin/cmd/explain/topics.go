@@ -47,9 +47,12 @@ func explainCode(code string) []explanation {
 		"400": {"The request is not valid. The message of the answer names the field and the fix.", "#clients-get-400"},
 		"401": {"The token is missing or wrong.", "#clients-get-401"},
 		"403": {"The token is read-only, or it is for another tenant or database.", "#clients-get-403"},
-		"500": {"The server has failed to carry out the request.", "#clients-get-500"},
+		"500": {"The server has failed to carry out the request, for example because its volume is full. The message of the answer names the cause.", "#clients-get-500"},
 		"502": {"The server did not answer. If the request was a write, check whether it took effect.", "#clients-get-503-or-502"},
-		"503": {"The server was away for too long, or the client sends too many requests at once. The request has changed nothing.", "#clients-get-503-or-502"},
+		"503": {
+			"The request has changed nothing. The server was away for too long, it hibernates, or its volume has lost the database. " +
+				"Or the client sends too many requests at once.", "#clients-get-503-or-502",
+		},
 	}[code]
 	return []explanation{{
 		topic: code, meaning: cmp.Or(known.meaning, "The plugin has no explanation of this number."),

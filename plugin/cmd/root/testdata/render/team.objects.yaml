@@ -66,6 +66,7 @@ spec:
             - --product=chroma
             - --image=docker.io/chromadb/chroma:1.5.9
             - --keep=daily=7
+            - --keep=last=3
             - --keep=monthly=6
             - --keep=weekly=4
             command:
