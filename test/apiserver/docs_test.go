@@ -26,7 +26,8 @@ func TestKubectlCommandsOfDocs(t *testing.T) {
 	// Crossplane would define this kind of docs/guides/composition.md.
 	s.define(t, open("platform.example.org", "v1alpha1", "VectorStore", "vectorstores", extv1.NamespaceScoped),
 		open("apiextensions.crossplane.io", "v2", "CompositeResourceDefinition", "compositeresourcedefinitions", extv1.ClusterScoped))
-	// A reader has installed Crossplane, and Flux for docs/guides/tenants.md.
+	// A reader has installed Crossplane, Flux for docs/guides/tenants.md, and the controllers of docs/guides/route.md.
+	s.define(t, kindsOfRoute()...)
 	s.define(t, open("kustomize.toolkit.fluxcd.io", "v1", "Kustomization", "kustomizations", extv1.NamespaceScoped))
 	if output, err := shell("kubectl create namespace crossplane-system; kubectl create namespace flux-system"); err != nil {
 		t.Fatalf("%v: %s", err, output)

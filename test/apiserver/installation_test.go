@@ -63,7 +63,7 @@ func TestInstallation(t *testing.T) {
 }
 
 func kindsOfOthers() []*extv1.CustomResourceDefinition {
-	return append(kindsOfInstallation(),
+	return append(slices.Concat(kindsOfInstallation(), kindsOfRoute()),
 		open("pkg.crossplane.io", "v1", "Function", "functions", extv1.ClusterScoped),
 		open("pkg.crossplane.io", "v1", "Configuration", "configurations", extv1.ClusterScoped),
 		open("apiextensions.crossplane.io", "v1", "Composition", "compositions", extv1.ClusterScoped),
@@ -76,13 +76,18 @@ func kindsOfOthers() []*extv1.CustomResourceDefinition {
 		open("external-secrets.io", "v1", "SecretStore", "secretstores", extv1.NamespaceScoped),
 		open("generators.external-secrets.io", "v1alpha1", "Password", "passwords", extv1.NamespaceScoped),
 		open("apiextensions.crossplane.io", "v2", "CompositeResourceDefinition", "compositeresourcedefinitions", extv1.ClusterScoped),
+		open("platform.example.org", "v1alpha1", "VectorStore", "vectorstores", extv1.NamespaceScoped),
+	)
+}
+
+func kindsOfRoute() []*extv1.CustomResourceDefinition {
+	return []*extv1.CustomResourceDefinition{
 		open("cert-manager.io", "v1", "Issuer", "issuers", extv1.NamespaceScoped),
 		open("cert-manager.io", "v1", "Certificate", "certificates", extv1.NamespaceScoped),
 		open("gateway.networking.k8s.io", "v1", "Gateway", "gateways", extv1.NamespaceScoped),
 		open("gateway.networking.k8s.io", "v1", "HTTPRoute", "httproutes", extv1.NamespaceScoped),
 		open("gateway.networking.k8s.io", "v1", "BackendTLSPolicy", "backendtlspolicies", extv1.NamespaceScoped),
-		open("platform.example.org", "v1alpha1", "VectorStore", "vectorstores", extv1.NamespaceScoped),
-	)
+	}
 }
 
 // warnings of an API server.

@@ -103,6 +103,9 @@ func renewed(t *testing.T, object *unstructured.Unstructured, uids map[string]st
 
 func (s *server) of(object *unstructured.Unstructured) dynamic.ResourceInterface {
 	plural, _ := meta.UnsafeGuessKindToResource(object.GroupVersionKind())
+	if object.GetKind() == "Gateway" {
+		plural.Resource = "gateways" // The guess is "gatewaies".
+	}
 	if object.GetNamespace() == "" {
 		return s.Resource(plural)
 	}
