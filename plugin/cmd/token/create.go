@@ -158,8 +158,19 @@ func (c *creation) planApplication(ctx context.Context, action *change.Action) (
 	}
 	if c.replaced != c.client.Name {
 		action.Question = fmt.Sprintf("Secret %s has the token of client %s. Replace it with the token of %s?", secret.Name, terminal.Escape(c.replaced), c.client.Name)
+		action.Notes = append(action.Notes, otherPermissions(c.clients, c.replaced, c.client)...)
 	}
 	return nil
+}
+
+// otherPermissions warns of a rotation that has left out a flag, and so gives an application more rights or another database.
+func otherPermissions(clients []token.Client, replaced string, next token.Client) []string {
+	at := slices.IndexFunc(clients, func(client token.Client) bool { return client.Name == replaced && client.Problem == "" })
+	if at < 0 || permissions(clients[at]) == permissions(next) {
+		return nil
+	}
+	return []string{fmt.Sprintf("client %s has %s, but %s gets %s. To keep the permissions, repeat the same --tenant, --database and --read-only",
+		terminal.Escape(replaced), permissions(clients[at]), next.Name, permissions(next))}
 }
 
 // run the steps. The application gets its Secret last, so that a Pod that waits for the Secret starts with a token that works.

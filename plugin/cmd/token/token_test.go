@@ -282,6 +282,19 @@ func TestRotationKeepsOtherKeys(t *testing.T) {
 	expect(t, run(t, s, "revoke app2 -y"), exit.Fine, "kubectl delete secret -n default app-chroma")
 }
 
+func TestRotationNamesOtherPermissions(t *testing.T) {
+	for flags, want := range map[string]bool{"--tenant acme": false, "": true, "--tenant acme --read-only": true, "--tenant acme --database shop": true} {
+		t.Run(flags, func(t *testing.T) {
+			s := serve(t, "tokens")
+			expect(t, run(t, s, "create app --tenant acme --secret app-chroma"), exit.Fine)
+			got := run(t, s, "create app2 --secret app-chroma "+flags)
+			if got.Code != exit.Usage || strings.Contains(got.Err, "To keep the permissions") != want {
+				t.Errorf("want a question, with a warning before it: %t, got:\n%s", want, got)
+			}
+		})
+	}
+}
+
 // TestSecondRunFinishes interrupts the first run at each of its requests.
 func TestSecondRunFinishes(t *testing.T) {
 	const line = "create app --tenant acme --secret app-chroma"
