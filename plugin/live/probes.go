@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/function-chroma/function-chroma/function/decider/singlenode/objects"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 )
 
@@ -39,6 +40,10 @@ func (v *View) markRoutineProbes() {
 			life := lifecycleOf(event.InvolvedObject, v.rawEvents)
 			life.ready = ready[event.InvolvedObject.UID]
 			routine[describeEvent(event)] = life.explains(event)
+		}
+		// That container ends to deliver each report, and the kubelet takes that for a crash.
+		if event.Reason == "BackOff" && event.InvolvedObject.FieldPath == "spec.containers{"+objects.Report+"}" {
+			routine[describeEvent(event)] = true
 		}
 	}
 	for i, event := range v.Events {

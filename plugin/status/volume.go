@@ -67,7 +67,7 @@ func (p printer) volume(volume *v1.Volume, pvc *v1.PVC) {
 }
 
 func (p printer) largest(volume v1.Volume) {
-	const title = "Largest collections"
+	const title = "Largest collections, by memory"
 	if volume.OnlyTotals && volume.Collections > 0 {
 		p.section(title)
 		p.text("  ", "Their names need a token for the whole server.")

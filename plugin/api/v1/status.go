@@ -437,7 +437,7 @@ type Event struct {
 	Count int64 `json:"count"`
 	// When the event last happened.
 	Last string `json:"last,omitempty"`
-	// Whether a probe failed only because its Pod started or stopped.
+	// Whether a probe failed only because its Pod started or stopped, or the container report has restarted to deliver a report.
 	Routine bool `json:"routine,omitempty"`
 }
 

@@ -47,7 +47,7 @@ memory and a volume of 10Gi. Add --collections if you have more than a few: each
 The volume and the memory grow with the data, up to --max-size and --max-memory. With the value none, a size stays fixed.
 
 Without --tokens, everyone who can reach the Service can read and delete the data. With it, the server starts when you have
-created the first token.
+created the first token. --tokens also sets spec.exactSearch, which makes searches with a narrow filter faster.
 
 --backup-secret sets spec.backup.restoreOnCreate, so the same manifest brings the data back after a disaster. It also
 sets spec.backup.continuous, which saves new writes every 10 seconds. And it sets spec.backup.keep, so that the repository

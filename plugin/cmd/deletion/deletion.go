@@ -35,7 +35,7 @@ func New(f factory.Factory) *cobra.Command {
 
 The command first sets spec.pvcDeletionPolicy and waits until it is in effect. If it fails before the deletion, it prints
 how to restore the policy. Whether the volume of a deleted PVC is deleted too depends on the reclaim policy of the
-StorageClass.
+StorageClass. Secrets, like those with the tokens, always stay.
 
 The data of a distributed Chroma is in Postgres and a bucket, and is always kept. The command also deletes its
 MemberLists, which kubectl delete leaves behind. Before you delete its namespace, delete the Chroma with --wait.
@@ -59,7 +59,7 @@ Otherwise the namespace stays Terminating.`,
 	flags.BoolVar(&o.keep, "keep-data", false, "keep the PVC")
 	flags.BoolVar(&o.lose, "delete-data", false, "delete the PVC too")
 	command.MarkFlagsMutuallyExclusive("keep-data", "delete-data")
-	flags.BoolVar(&o.wait, "wait", false, "wait until everything is deleted, and check the PVC")
+	flags.BoolVar(&o.wait, "wait", false, "wait until the Chroma is deleted, and check the PVC")
 	flags.DurationVar(&o.timeout, "timeout", 2*time.Minute, "how long to wait for each step; 0 means no limit")
 	o.AddFlags(flags)
 	o.AddForceFlag(flags)

@@ -8,7 +8,7 @@ import (
 )
 
 // others are the names that users meet, but that the function does not write.
-func others() []finding.Entry { return slices.Concat(ofCrossplane(), alerts()) }
+func others() []finding.Entry { return slices.Concat(ofCrossplane(), ofKubelet(), alerts()) }
 
 func entry(name, meaning string, fixes ...finding.Fix) finding.Entry {
 	return finding.Entry{Reason: finding.Reason(name), Message: meaning, Fixes: fixes}
@@ -31,6 +31,14 @@ func ofCrossplane() []finding.Entry {
 		entry("ReconcilePaused", "The annotation crossplane.io/paused stops Crossplane. Changes to the spec have no effect.",
 			do("To let Crossplane continue", "kubectl annotate chroma NAME -n NAMESPACE crossplane.io/paused-")),
 		entry("ApiError", "This reason of ChromaDB.Operator is now ReconcileError. "+refused, why),
+	}
+}
+
+// ofKubelet are the reasons of its events.
+func ofKubelet() []finding.Entry {
+	return []finding.Entry{
+		entry("BackOff", "Kubernetes waits before it starts a container again. That is normal for the container report, which restarts for each report.",
+			do("For another container, to see the cause", "kubectl chroma status NAME -n NAMESPACE")),
 	}
 }
 

@@ -75,7 +75,7 @@ func (r result) nextSteps(v *live.View) (steps []v1.NextStep) {
 	}
 	event += " began at " + live.Timestamp(began) + ". "
 	if _, command := restore(v, began); command != "" {
-		steps = append(steps, v1.NextStep{Why: event + "The mistake can have begun earlier, so check the table. " +
+		steps = append(steps, v1.NextStep{Why: event + "If that was a mistake, check in the table whether it began earlier. " +
 			"To restore the data from just before these writes as a new Chroma", Command: command})
 	} else {
 		steps = append(steps, v1.NextStep{Why: event + "The history lacks the second before. To look for an earlier backup", Command: "kubectl chroma backup list " + change.Arguments(v.Object)})

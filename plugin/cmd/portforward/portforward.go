@@ -35,6 +35,7 @@ func New(f factory.Factory) *cobra.Command {
 		Use:   "port-forward NAME | vor/NAME",
 		Short: "Forward a local port to the server",
 		Long: `Forward a local port to the server, or to a frontend of a distributed Chroma, until you interrupt the command.
+It also ends when that Pod restarts, because it does not use the gateway of a Chroma.
 
 For a Vald, the local port 8081 leads to gRPC on a gateway. With delivery: Objects, name the ValdRelease as vrs/NAME,
 and its cluster with --context.`,

@@ -27,7 +27,6 @@ func alternatives() map[string]string {
 		"upgrade apply list chromas":       "only without a name",
 		"backup list list chromas":         "only without a name", //nolint:dupword // The command is backup list.
 		"delete list objects":              "only with --wait, and only a distributed Chroma has them",
-		"version list functions":           "not with --client",
 		"compact get cronjobs":             "only with spec.backup",
 		"restart get deployments":          "only with spec.gateway",
 		"check get serviceaccounts":        "what cannot be checked is told, and is not passed",

@@ -1,6 +1,7 @@
 package root_test
 
 import (
+	"fmt"
 	"strconv"
 	"strings"
 	"testing"
@@ -94,6 +95,19 @@ func TestHealthyStatusOmitsRoutineProbes(t *testing.T) {
 			setField("Pod", "demo-1", "pod", "metadata", "uid")(server)
 			setField("Pod", "demo-1", []any{ready}, "status", "conditions")(server)
 			check(t, server, "status demo", listed)
+		})
+	}
+}
+
+func TestStatusOmitsBackOffOfReport(t *testing.T) {
+	for container, listed := range map[string]bool{"report": false, "chroma": true} {
+		t.Run(container, func(t *testing.T) {
+			server := fixture.Serve(t, fixture.Load(t, "ready")...)
+			with(fmt.Sprintf(`{apiVersion: v1, kind: Event, metadata: {name: a, namespace: default}, type: Warning, reason: BackOff, lastTimestamp: %q,
+				involvedObject: {kind: Pod, name: demo-1, fieldPath: "spec.containers{%s}"}}`, second(700), container))(server)
+			if got := fixture.Run(t, server, "", "status", "demo"); strings.Contains(got.Out, "BackOff") != listed {
+				t.Errorf("want the warning listed: %t, got:\n%s", listed, got)
+			}
 		})
 	}
 }

@@ -128,7 +128,7 @@ func TestStatusShowsHistorySpaceAndMemory(t *testing.T) {
 			change: func(v *report.Volume) {
 				v.Largest = []report.Collection{{Tenant: "acme", Database: "shop", Name: "products", Records: 90000, Memory: 300 << 20}}
 			},
-			text: "Largest collections\n  TENANT   DATABASE   COLLECTION   RECORDS   MEMORY\n  acme     shop       products     90,000    300 MiB\n",
+			text: "Largest collections, by memory\n  TENANT   DATABASE   COLLECTION   RECORDS   MEMORY\n  acme     shop       products     90,000    300 MiB\n",
 			json: `"largest": [ { "tenant": "acme", "database": "shop", "name": "products", "records": 90000, "memory": 314572800 } ]`,
 		},
 		"LargestWithEscape": {
@@ -139,7 +139,7 @@ func TestStatusShowsHistorySpaceAndMemory(t *testing.T) {
 		},
 		"LargestHidden": {
 			change: func(v *report.Volume) { v.OnlyTotals = true },
-			text:   "Largest collections\n  Their names need a token for the whole server.\n", json: `"onlyTotals": true`,
+			text:   "Largest collections, by memory\n  Their names need a token for the whole server.\n", json: `"onlyTotals": true`,
 		},
 		"DeletedCollections": {
 			change: func(v *report.Volume) { v.IndexMemory, v.DeletedIndexMemory = 400<<20, 300<<20 },

@@ -10,8 +10,10 @@ import (
 	"runtime/debug"
 
 	"github.com/spf13/cobra"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/function-chroma/function-chroma/internal/cluster"
+	manifests "github.com/function-chroma/function-chroma/package/cluster"
 	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/live"
 	"github.com/function-chroma/function-chroma/plugin/manifest/pipeline"
@@ -65,6 +67,10 @@ func functions(ctx context.Context, f factory.Factory) error {
 		return err
 	}
 	objects, err := client.List(ctx, cluster.Function(), "", "")
+	if apierrors.IsForbidden(err) {
+		_, _ = fmt.Fprintln(f.Streams.ErrOut, "note: to see the version of the function, you need the role "+manifests.ClusterViewRole)
+		return nil
+	}
 	for _, object := range objects {
 		if pipeline.IsFunction(object.GetName()) {
 			_, _ = fmt.Fprintln(f.Streams.Out, object.GetName(), live.Text(object, "spec", "package"))
