@@ -205,9 +205,12 @@ func (c *Cluster) Command(ctx context.Context, name string, arguments ...string)
 		"env", "PATH=" + c.options.Binaries + ":" + os.Getenv("PATH"), "KUBECONFIG=" + c.kubeconfig(),
 		// kubectl names its cache after the address of the API server, which is the same in all clusters.
 		"KUBECACHEDIR=" + filepath.Join(c.options.Folder, "kubectl-cache"),
-		name,
 	}
-	return exec.CommandContext(ctx, "nsenter", append(words, arguments...)...)
+	if name == "bash" {
+		// Scripts call the plugin through kubectl, which from 1.37 on reads /proc/self for that. The node's /proc lacks this process.
+		words = append(words, "unshare", "--mount-proc")
+	}
+	return exec.CommandContext(ctx, "nsenter", append(append(words, name), arguments...)...)
 }
 
 // Inside is a command that runs as a process of the node. It ends with the node or with its context.
