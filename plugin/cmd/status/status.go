@@ -70,7 +70,7 @@ ends when the server is ready and has the latest spec. It exits with 3 if the fu
 	flags.BoolVarP(&o.watch, "watch", "w", false,
 		"with a name: print each change until the object is ready and has the latest spec")
 	flags.DurationVar(&o.timeout, "timeout", 0, "how long --watch waits, like 5m; 0 means no limit")
-	flags.BoolVarP(&o.verbose, "verbose", "v", false, "add the largest collections, and all details, conditions and events")
+	flags.BoolVarP(&o.verbose, "verbose", "v", false, "add the largest collections, all details, conditions and events")
 	factory.OutputFlag(flags, &o.output)
 	return command
 }

@@ -68,7 +68,8 @@ func functions(ctx context.Context, f factory.Factory) error {
 	}
 	objects, err := client.List(ctx, cluster.Function(), "", "")
 	if apierrors.IsForbidden(err) {
-		_, _ = fmt.Fprintln(f.Streams.ErrOut, "note: to see the version of the function, you need the role "+manifests.ClusterViewRole)
+		const note = "note: to see the version of the function, you need the role " + manifests.ClusterViewRole
+		_, _ = fmt.Fprintln(f.Streams.ErrOut, note)
 		return nil
 	}
 	for _, object := range objects {
