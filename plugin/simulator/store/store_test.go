@@ -146,6 +146,7 @@ func TestValidation(t *testing.T) {
 		"BoundShrinks":    {reason: "Not below its capacity.", first: pvc("2Gi"), status: bind, second: pvc("1Gi"), want: `PersistentVolumeClaim "c" is invalid: spec.resources.requests.storage: Forbidden: field can not be less than status.capacity`},
 		"BoundGrows":      {reason: "A bound PVC may grow.", first: pvc("2Gi"), status: bind, second: pvc("3Gi")},
 		"PodImageChanges": {reason: "The image of a Pod may change.", first: pod("a:1"), second: pod("a:2")},
+		"PodWithoutImage": {reason: "A late write can bring back a Pod whose image was a user's.", first: pod(""), want: `Pod "c" is invalid: spec.containers[0].image: Required value`},
 		"PodFieldChanges": {
 			reason: "Nothing else of it.", first: pod("a:1"),
 			second: func() *unstructured.Unstructured {

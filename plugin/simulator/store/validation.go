@@ -81,6 +81,9 @@ func validatePod(key Key, before, after *unstructured.Unstructured) error {
 	index := 0
 	for content := range Items(after, "spec", "containers") {
 		container := &unstructured.Unstructured{Object: content}
+		if Text(container, "image") == "" {
+			return NewInvalid(key, "spec.containers[%d].image: Required value", index)
+		}
 		for _, name := range []string{"cpu", "memory"} {
 			if request, limit := Text(container, "resources", "requests", name), Text(container, "resources", "limits", name); greater(request, limit) {
 				return NewInvalid(key, "spec.containers[%d].resources.requests: Invalid value: %q: must be less than or equal to %s limit of %s", index, request, name, limit)
