@@ -373,8 +373,7 @@ func (o *oracle) noteRestoredCluster(saved map[*fact]fact) {
 		h.dataForgotten = len(h.facts) > 0
 		for _, f := range h.facts {
 			before, existed := saved[f]
-			// A first Pod that has not started yet expects an empty volume, and comes back with the snapshot.
-			h.dataForgotten = h.dataForgotten && (!existed || f.kind == factRequested || f.kind == factComposed)
+			h.dataForgotten = h.dataForgotten && (!existed || f.kind == factRequested)
 			if !existed {
 				before.versionIn.missing, before.readinessIn.missing = excuseClusterRestored, excuseClusterRestored
 				f.recordLost = true

@@ -409,29 +409,15 @@ func (r *run) agentFailed() bool {
 	return broken && demo != nil && slices.ContainsFunc(demo.Status.Retries, func(retry chroma.Retry) bool { return retry.Refused == agentImage })
 }
 
-// memoryOfPod is the limit of the server. Zero: there is no Pod, or no limit.
-func (r *run) memoryOfPod() int64 {
-	if pod := r.pod("demo"); pod != nil {
-		return pod.Spec.Containers[0].Resources.Limits.Memory().Value()
-	}
-	return 0
-}
-
 // getReady with an allowed spec. The user first does what the conditions say. Then only reconciliations that change something
 // count: the others can wait for a kubelet's back-off of five minutes, with a reconciliation every ten seconds.
 func (r *run) getReady(t fataler, c *choice, answer func(*choice) bool) {
 	wrote, all, answers := r.counts[writingReconciliations], r.counts["reconciliations"], 0
-	agentFailed, mostMemory := r.agentFailed(), r.memoryOfPod()
+	agentFailed := r.agentFailed()
 	for looks := 0; !r.serves(r.spec.Spec.Image); looks++ {
 		before := r.counts["reconciliations"]
 		if !agentFailed && r.agentFailed() { // The broken agent was a failure, so the count begins only now.
 			wrote, agentFailed = r.counts[writingReconciliations], true
-		}
-		if memory := r.memoryOfPod(); memory > mostMemory { // Each step of growth is a start of its own. The ceiling ends them.
-			if mostMemory > 0 {
-				wrote = r.counts[writingReconciliations]
-			}
-			mostMemory = memory
 		}
 		if answer(c) {
 			wrote, all, answers = r.counts[writingReconciliations], before, answers+1
