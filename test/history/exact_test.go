@@ -130,7 +130,7 @@ func (s *served) searchVectors(p place, chroma *client.Client, collection client
 	case len(vectors) == 0 || got >= leastRecall:
 	case !kept:
 		excuseForgottenSpace.use(s.t)
-	case s.created[p] || s.hasIndexFromLog(p):
+	case s.created[p]:
 		excuseIndexOfServer.use(s.t)
 	case s.emptied[p] && s.hasDeletedElements(p):
 		excuseEmptiedCollection.use(s.t)

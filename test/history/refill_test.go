@@ -140,18 +140,6 @@ func (s *served) refillFaults(written model) refillFaults {
 
 // hasDeletedElements says whether the loaded index of a collection can have some, from its files or from the log.
 func (s *served) hasDeletedElements(p place) bool {
-	_, saved, deletionsInLog := s.indexOf(p)
-	return saved.Records == 0 || saved.Deleted > 0 || deletionsInLog > 0
-}
-
-// hasIndexFromLog says whether the index files of a collection are empty, so that the server inserts all records itself at each start.
-func (s *served) hasIndexFromLog(p place) bool {
-	fit, saved, _ := s.indexOf(p)
-	return fit == hnsw.FitFinished && saved == hnsw.Size{}
-}
-
-// indexOf a collection returns what its files have, and the deletions that the server still reads from the log.
-func (s *served) indexOf(p place) (fit hnsw.Fit, saved hnsw.Size, deletionsInLog int64) {
 	_, collection, err := p.open(s.t, s.client())
 	must(s.t, err)
 	db, err := chromadb.Open(s.t.Context(), s.folder, sqlite.OpenRunning)
@@ -160,11 +148,11 @@ func (s *served) indexOf(p place) (fit hnsw.Fit, saved hnsw.Size, deletionsInLog
 	all, err := chromadb.Positions(s.t.Context(), db)
 	must(s.t, err)
 	c := &all[slices.IndexFunc(all, func(c chromadb.Collection) bool { return c.ID == collection.ID })]
-	fit, saved = hnsw.ServerLenient.Fit(chromadb.IndexFolder(db, c), c.Dimension, c.Indexed)
-	deletionsInLog, err = db.Number(s.t.Context(), `SELECT count(*) FROM embeddings_queue WHERE topic = ? AND seq_id > ? AND operation = ?`,
+	_, size := hnsw.ServerLenient.Fit(chromadb.IndexFolder(db, c), c.Dimension, c.Indexed)
+	deletions, err := db.Number(s.t.Context(), `SELECT count(*) FROM embeddings_queue WHERE topic = ? AND seq_id > ? AND operation = ?`,
 		c.Topic(), c.Indexed, chromadb.OpDelete)
 	must(s.t, err)
-	return fit, saved, deletionsInLog
+	return size.Records == 0 || size.Deleted > 0 || deletions > 0
 }
 
 // wantIntactAfterKill checks a copy of the volume. It accepts only the old vectors that the quick check would find too,
