@@ -180,9 +180,15 @@ func TestUnbuiltIndexKeepsLog(t *testing.T) {
 				must(t, err)
 				must(t, v.Close())
 				options := options()
-				options.KeepLog = keepLog
-				if status, err := prepare.Run(t.Context(), folder, options); err != nil || status.State != want {
+				options.KeepLog, options.MemoryLimit = keepLog, limit
+				status, err := prepare.Run(t.Context(), folder, options)
+				if err != nil || status.State != want {
 					t.Fatalf("want %s, got %+v: %v", want, status, err)
+				}
+				// With the whole need in the report, the limit grows in one step.
+				const linkSize = 4
+				if least := 1000 * 2 * links * linkSize; want == v1alpha1.VolumeIndexNotBuilt && (status.Needs == nil || status.Needs.Memory < least) {
+					t.Errorf("want a need of at least %d bytes, got %+v", least, status.Needs)
 				}
 			}
 			files, err := filepath.Glob(filepath.Join(folder, "*", "header.bin"))

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -40,7 +41,7 @@ func (c *kubelet) runAgent(pod *unstructured.Unstructured, pvcs, written []strin
 	case needsData && volume.empty():
 		status = report.Emptied()
 	default:
-		status = volume.prepare(told.Request(), told.KeepLog)
+		status = volume.prepare(told.Request(), told.KeepLog, memoryLimit(pod))
 		status.HistoryShortened, status.Compact = volume.HistoryShortened, volume.compact(told, status.State, c.Now())
 	}
 	volume.Answers = append(volume.Answers, status.State)
@@ -60,7 +61,7 @@ func (c *kubelet) runAgent(pod *unstructured.Unstructured, pvcs, written []strin
 
 // prepare the volume for the next server. If the agent knows the data format no more, it still records the versions. The real agent checks a
 // version outside the table again when its server answers. Here, such a version stays NotChecked.
-func (v *Volume) prepare(request versions.Request, keepLog bool) chroma.VolumeStatus {
+func (v *Volume) prepare(request versions.Request, keepLog bool, memory int64) chroma.VolumeStatus {
 	if v.Unreadable && request.Unknown { // Only the volume could decide.
 		return request.Failed("")
 	}
@@ -88,7 +89,7 @@ func (v *Volume) prepare(request versions.Request, keepLog bool) chroma.VolumeSt
 		status.Message, v.Stalled = "The agent repaired an entry of the log.", false
 	}
 	switch {
-	case v.Damaged && v.LogKept && v.TooLarge:
+	case v.Damaged && v.LogKept && v.Memory > memory:
 		status.State = chroma.VolumeIndexNotBuilt
 	case v.Damaged && v.LogKept:
 		status.State, v.Damaged = chroma.VolumeIndexRebuilt, false
@@ -100,5 +101,22 @@ func (v *Volume) prepare(request versions.Request, keepLog bool) chroma.VolumeSt
 	if !v.Damaged { // Otherwise, only the log can have the vectors.
 		v.LogKept, status = keepLog, report.UnlessAtRisk(status, unknown)
 	}
+	if v.Memory > memory {
+		status.Needs = &chroma.Needs{Memory: v.Memory}
+	}
 	return record.Report(status)
+}
+
+// memoryLimit of the server. Without one, Kubernetes tells the agent the memory of the Node.
+func memoryLimit(pod *unstructured.Unstructured) int64 {
+	const ofNode = 16 << 30
+	found, _, _ := unstructured.NestedFieldNoCopy(pod.Object, "spec", "containers")
+	if containers, _ := found.([]any); len(containers) > 0 {
+		server, _ := containers[0].(map[string]any)
+		text, _, _ := unstructured.NestedString(server, "resources", "limits", "memory")
+		if limit, err := resource.ParseQuantity(text); err == nil {
+			return limit.Value()
+		}
+	}
+	return ofNode
 }

@@ -25,8 +25,8 @@ type Volume struct {
 	Restored bool
 	// Damaged indexes after a power failure.
 	Damaged bool
-	// TooLarge indexes need more memory than the limit to be built again.
-	TooLarge bool
+	// Memory that a server needs for the indexes. With a lower limit, the agent does not build a damaged one.
+	Memory int64
 	// LogKept says that the log can restore the indexes.
 	LogKept bool
 	// Settings of its collections.

@@ -40,7 +40,7 @@ func (r *run) wear(c *choice) {
 		volume := r.Volume(pvc.GetUID())
 		volume.Damaged = c.coin()
 		condition := c.IntN(6)
-		volume.Unreadable, volume.TooLarge = condition == 0, condition > 2
+		volume.Unreadable, volume.Memory = condition == 0, []int64{0, 0, 0, 3, 7, 32}[condition]*gibibyte
 	}
 }
 

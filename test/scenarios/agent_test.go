@@ -190,7 +190,7 @@ func TestDataIntact(t *testing.T) {
 		"Intact":        {keepLog: true, want: "True Intact"},
 		"Rebuilt":       {volume: simulator.Volume{Damaged: true}, keepLog: true, want: "True IndexRebuilt"},
 		"Damaged":       {volume: simulator.Volume{Damaged: true}, want: "False IndexDamaged"},
-		"NotBuilt":      {volume: simulator.Volume{Damaged: true, TooLarge: true}, keepLog: true, want: "False IndexNotBuilt"},
+		"NotBuilt":      {volume: simulator.Volume{Damaged: true, Memory: 32 * gibibyte}, keepLog: true, want: "False IndexNotBuilt"},
 		"LogIncomplete": {want: "False LogIncomplete"},
 		"Missing":       {emptied: true, keepLog: true, want: "False DataMissing"},
 		"NotChecked":    {volume: simulator.Volume{Unreadable: true}, keepLog: true, want: "Unknown NotChecked"},
@@ -200,7 +200,7 @@ func TestDataIntact(t *testing.T) {
 			w.apply(chromaOf("demo", image159, func(c *chroma.Chroma) { c.Spec.Storage.KeepLog = &tc.keepLog }))
 			w.settle()
 			volume := w.Volume(w.pvc("demo").GetUID())
-			volume.Damaged, volume.TooLarge, volume.Unreadable = tc.volume.Damaged, tc.volume.TooLarge, tc.volume.Unreadable
+			volume.Damaged, volume.Memory, volume.Unreadable = tc.volume.Damaged, tc.volume.Memory, tc.volume.Unreadable
 			if tc.emptied {
 				volume.Openings = nil
 			}

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"os"
 
+	corev1 "k8s.io/api/core/v1"
+
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
@@ -21,7 +23,7 @@ func (r *run) debug(c store.Change) {
 	case "Pod":
 		pod := decode[podLike](r.t, c.After)
 		if len(pod.Spec.Containers) > 0 {
-			fmt.Fprintf(os.Stderr, "%s %s %s pod %s: image %s wanted %s\n", at, c.Actor, c.Outcome, c.After.GetUID(), pod.Spec.Containers[0].Image, c.After.GetAnnotations()[chroma.AnnotationWantedImage])
+			fmt.Fprintf(os.Stderr, "%s %s %s pod %s: image %s wanted %s memory %s\n", at, c.Actor, c.Outcome, c.After.GetUID(), pod.Spec.Containers[0].Image, c.After.GetAnnotations()[chroma.AnnotationWantedImage], pod.Spec.Containers[0].Resources.Limits.Memory())
 		}
 	case kindChroma.Kind:
 		of := decode[chroma.Chroma](r.t, c.After)
@@ -32,7 +34,8 @@ func (r *run) debug(c store.Change) {
 type podLike struct {
 	Spec struct {
 		Containers []struct {
-			Image string `json:"image"`
+			Image     string                      `json:"image"`
+			Resources corev1.ResourceRequirements `json:"resources"`
 		} `json:"containers"`
 	} `json:"spec"`
 }

@@ -253,6 +253,28 @@ func TestPodThatIsTooSmallIsNeverReady(t *testing.T) {
 	}
 }
 
+// Each step is a restart, so the limit must not feel its way to a need that the agent has reported.
+func TestLimitReachesReportedNeedInOneStep(t *testing.T) {
+	t.Parallel()
+	skip.Below(t, level.Merge)
+	r := newRun(t, 7, realFunction)
+	withCeilings("", "16Gi")(r)
+	r.want("demo", finding.ServerReady, metav1.ConditionTrue, finding.PodReady)
+	r.demoVolume().Damaged, r.demoVolume().Memory = true, 6*gibibyte
+	var limits []int64
+	r.Watch(func(store.Change) {
+		if _, memory := r.sizes(); memory > 0 {
+			limits = append(limits, memory/gibibyte)
+		}
+	})
+	r.did(r.deletePod(nil))
+	r.Advance(3 * time.Minute)
+	r.check(t)
+	if diff := cmp.Diff([]any{[]int64{1, 9}, finding.IndexRebuilt}, []any{slices.Compact(limits), r.because(finding.DataIntact)}); diff != "" {
+		t.Errorf("the limits in GiB, and the state of the data: -want, +got:\n%s", diff)
+	}
+}
+
 func TestReplacementHasGrownSizes(t *testing.T) {
 	t.Parallel()
 	skip.Below(t, level.Merge)
