@@ -373,7 +373,8 @@ func (o *oracle) noteRestoredCluster(saved map[*fact]fact) {
 		h.dataForgotten = len(h.facts) > 0
 		for _, f := range h.facts {
 			before, existed := saved[f]
-			h.dataForgotten = h.dataForgotten && (!existed || f.kind == factRequested)
+			// A first Pod that has yet to start is no server: see TestSnapshotBeforeFirstServerLooksNew.
+			h.dataForgotten = h.dataForgotten && (!existed || f.kind == factRequested || f.kind == factComposed)
 			if !existed {
 				before.versionIn.missing, before.readinessIn.missing = excuseClusterRestored, excuseClusterRestored
 				f.recordLost = true

@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"reflect"
 	"slices"
 	"testing"
 	"time"
@@ -8,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/utils/ptr"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/finding"
@@ -178,6 +180,51 @@ func TestEachExcuseIsNeeded(t *testing.T) {
 			r.check(t)
 			if diff := cmp.Diff([]excuse{excuse(slices.Index(excuseNames[:], name))}, r.excuses()); diff != "" {
 				t.Errorf("excuses: -want, +got:\n%s\n%s", diff, r.story())
+			}
+		})
+	}
+}
+
+// TestSnapshotBeforeFirstServerLooksNew shows why ClusterRestored covers an emptied volume. The objects and the volume are then
+// the same as before the first start, so whatever stopped this Pod would stop every new Chroma. A later snapshot has no excuse.
+func TestSnapshotBeforeFirstServerLooksNew(t *testing.T) {
+	skip.Below(t, level.Merge)
+	type result struct {
+		LooksAsBefore bool
+		Running       string
+		Excuses       []excuse
+	}
+	for name, tc := range map[string]struct {
+		moment func(*run) bool
+		want   result
+	}{
+		"FirstPodComposed": {func(r *run) bool { return r.pod("demo") != nil }, result{true, image159, []excuse{excuseClusterRestored}}},
+		"FirstServerReady": {func(r *run) bool { return r.because(finding.ServerReady) == finding.PodReady }, result{}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := newRun(t, 1, realFunction)
+			visible := func() []any {
+				all := []any{ptr.Deref(r.demoVolume(), simulator.Volume{})}
+				for _, object := range r.Objects() {
+					object = object.DeepCopy()
+					object.SetResourceVersion("")
+					all = append(all, object)
+				}
+				return all
+			}
+			r.spec.Spec.Image = image159
+			r.switchBackup(nil)
+			r.did(r.createXR(nil))
+			r.reach(func() bool { return tc.moment(r) })
+			snapshot, before := r.snapshot(), visible()
+			r.Advance(3 * time.Minute)
+			r.emptyVolume()
+			r.restoreObjects(snapshot)
+			looksAsBefore := reflect.DeepEqual(before, visible())
+			r.Advance(3 * time.Minute)
+			r.check(t)
+			if diff := cmp.Diff(tc.want, result{looksAsBefore, r.running("demo"), r.excuses()}); diff != "" {
+				t.Errorf("-want, +got:\n%s\n%s", diff, r.story())
 			}
 		})
 	}
