@@ -95,6 +95,8 @@ type history struct {
 	written contents
 	// progress of each start. It can be nil.
 	progress func(report.Progress)
+	// environment of its servers.
+	environment []string
 }
 
 // tuningAt a start. Most starts get the statistics, because only they change SQLite's plans for filters.
@@ -121,7 +123,7 @@ func (h *history) prepare(folder string) v1alpha1.VolumeStatus {
 
 func (h *history) serve(folder string) *served {
 	s := &served{t: h.t, program: server.RequireOrRequested(h.t, h.version), folder: folder, sparse: hasSparse(h.t, h.version)}
-	h.foreign = h.foreign || s.sparse
+	s.environment, h.foreign = h.environment, h.foreign || s.sparse
 	// The server that migrates an old folder keeps the old columns in some connections, and fails a third of the time, also without the agent.
 	if migrations, _ := immutable.Migrations(h.t.Context(), folder); migrations.Python() && migrations.Metadata < 4 {
 		s.client()

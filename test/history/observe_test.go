@@ -35,6 +35,8 @@ type served struct {
 	program server.Program
 	folder  string
 	running *server.Server
+	// environment of each start.
+	environment []string
 	// sparse says that the server has sparse vectors.
 	sparse bool
 	// crashes of the server.
@@ -63,7 +65,7 @@ func (s *served) keptSpace(id, space string) bool {
 
 func (s *served) client() *client.Client {
 	if s.running == nil {
-		s.running = server.Start(s.t, s.program, server.Options{Volume: s.folder})
+		s.running = server.Start(s.t, s.program, server.Options{Volume: s.folder, Environment: s.environment})
 	}
 	return client.NewVia(s.running.URL, &http.Client{Timeout: 30 * time.Second})
 }
@@ -79,7 +81,8 @@ func (s *served) stop() {
 func (s *served) restart() {
 	address, err := netip.ParseAddrPort(strings.TrimPrefix(s.running.URL, "http://"))
 	must(s.t, err)
-	s.running, s.spaces = server.Start(s.t, s.program, server.Options{Volume: s.folder, Port: int(address.Port())}), nil
+	options := server.Options{Volume: s.folder, Port: int(address.Port()), Environment: s.environment}
+	s.running, s.spaces = server.Start(s.t, s.program, options), nil
 }
 
 // answered says whether a request succeeded.

@@ -42,7 +42,8 @@ func TestTimelines(t *testing.T) {
 func live(t *testing.T, seed uint64, main string) {
 	t.Helper()
 	l := newTimeline(t, seed)
-	l.servers = newLineup(t, main)
+	// In hnswlib, an update can overwrite the links to a record that another thread adds. Among three records, that is a third of the recall.
+	l.servers, l.environment = newLineup(t, main), []string{server.OneIndexThread}
 	for _, agent := range beginnings[seed%uint64(len(beginnings))] {
 		l.run(agent)
 	}
@@ -276,7 +277,9 @@ func (l *timeline) beginWithChroma0() {
 // beginWithArchive of Chroma 0.x. Only the server can tell the documents and the metadata of such a folder.
 func (l *timeline) beginWithArchive(archive string) {
 	l.t.Log(archive)
-	l.history = *adopt(l.t, "testdata/"+archive+".tar.gz")
+	adopted := adopt(l.t, "testdata/"+archive+".tar.gz")
+	adopted.environment = l.environment
+	l.history = *adopted
 	s := l.serve(l.copyOf(l.folder))
 	defer s.stop()
 	for _, p := range slices.Sorted(maps.Keys(l.model)) {
