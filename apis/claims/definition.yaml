@@ -5990,7 +5990,7 @@ spec:
                     - type: integer
                     - type: string
                     description: |-
-                      MaxSize lets the volume grow with its data, up to this size, like 100Gi. Each step at least doubles it. The StorageClass must allow
+                      MaxSize lets the volume grow with its data, up to this size, like 100Gi. Each step but the last at least doubles it. The StorageClass must allow
                       expansion. Not set: the size does not change.
                     maxLength: 64
                     pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$

@@ -26,8 +26,8 @@ type lifecycle struct {
 	restarted               bool
 }
 
-// markRoutineProbes among the events, once the Pods are read.
-func (v *View) markRoutineProbes() {
+// markRoutineEvents needs the Pods, so they must be read first.
+func (v *View) markRoutineEvents() {
 	ready := map[types.UID]time.Time{}
 	for _, pod := range append([]*unstructured.Unstructured{v.Pod}, v.below...) {
 		if pod != nil && ConditionOf(pod, "Ready").Status == "True" {

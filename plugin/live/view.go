@@ -274,7 +274,7 @@ func (v *View) read(ctx context.Context, client *cluster.Client) error {
 		v.Pod, v.PodError = v.fetch(ctx, client, cluster.Pod(), v.Namespace(), chroma.PodName(v.Name()))
 		v.note(v.PodError)
 	}
-	v.markRoutineProbes()
+	v.markRoutineEvents()
 	return nil
 }
 

@@ -235,7 +235,7 @@ type Storage struct {
 	// +kubebuilder:validation:XValidation:rule=`!string(self).matches('[eE][-+]?[0-9]{3}') && isQuantity(string(self)) && quantity(string(self)).isGreaterThan(quantity('0'))`,message="size must be a quantity above 0, like 10Gi"
 	Size *resource.Quantity `json:"size,omitempty"`
 
-	// MaxSize lets the volume grow with its data, up to this size, like 100Gi. Each step at least doubles it. The StorageClass must allow
+	// MaxSize lets the volume grow with its data, up to this size, like 100Gi. Each step but the last at least doubles it. The StorageClass must allow
 	// expansion. Not set: the size does not change.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule=`!string(self).matches('[eE][-+]?[0-9]{3}') && isQuantity(string(self)) && quantity(string(self)).isGreaterThan(quantity('0'))`,message="maxSize must be a quantity above 0, like 100Gi"
