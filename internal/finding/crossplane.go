@@ -2,7 +2,8 @@ package finding
 
 // Crossplane is the part of the table for what keeps Crossplane from reconciling an object. Only the plugin finds these.
 //
-// <paused> is the paused object as an argument of kubectl, <release> the version of the plugin, <role> that of a composed object.
+// <paused> is the paused object as an argument of kubectl, and <resumed> one whose status still says so.
+// <release> is the version of the plugin, and <role> that of a composed object.
 func Crossplane() []Entry {
 	resume := do("To let Crossplane continue", "kubectl annotate <paused> -n <namespace> crossplane.io/paused-")
 	install := do("To install the function and its Compositions", "kubectl chroma install --registry REGISTRY --version <release> --claims=<claims> --apply")
@@ -31,6 +32,9 @@ func Crossplane() []Entry {
 			because("Crossplane finds its objects by the annotation crossplane.io/composition-resource-name. " +
 				"If one object lacks it, Crossplane ends every reconciliation before it calls the function."),
 		problem(NotSynced, on(), "Crossplane cannot reconcile <object>:",
+			// While its circuit breaker is open, Crossplane drops events, and it has no timer for a paused object.
+			do("If Crossplane has missed the end of a pause, wait 30 seconds, and request a reconciliation",
+				"kubectl annotate <resumed> -n <namespace> --overwrite crossplane.io/reconcile-requested-at=<now>"),
 			do("To see its composed resources and their events", "kubectl chroma status <target> -n <namespace> --verbose")).
 			inGeneral("Crossplane cannot reconcile an object."),
 		waiting(NotReconciled, on(), "The latest change has not taken effect yet.",

@@ -44,11 +44,11 @@ func withoutNames(template string) string {
 func capitals(of string) string {
 	name := strings.Trim(of, "<>")
 	for word, names := range map[string]string{
-		"NAME": "target", "NAMESPACE": "events", "KIND": "type vald-kind", "KIND/NAME": "type/name xr paused rule", "POD": "restore-pod",
+		"NAME": "target", "NAMESPACE": "events", "KIND": "type vald-kind", "KIND/NAME": "type/name xr paused resumed rule", "POD": "restore-pod",
 		"CONTAINER": "crashed-container working-agent", "SECRET": "repository-secret", "USER_KEY": "user", "PASSWORD_KEY": "password",
 		"ACCOUNT": "backup-account service-account", "IMAGE": "running", "VERSION": "current release", "LABELS": "backup-pods",
 		"ID": "larger newer", "NEW_NAME": "restored", "STATEFULSET": "agents", "VALDRELEASE": "vald-release other-release running-release",
-		"OLD": "from", "NEW": "to", "DURATION": "gap", "LIMIT": "more-memory", "SIZE": "more-space", "ANNOTATION": "unneeded", "TIME": "lost-at before-loss",
+		"OLD": "from", "NEW": "to", "DURATION": "gap", "LIMIT": "more-memory", "SIZE": "more-space", "ANNOTATION": "unneeded", "TIME": "lost-at before-loss now",
 	} {
 		if slices.Contains(strings.Fields(names), name) {
 			return word

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -51,6 +52,8 @@ func factsOf(v *live.View) finding.Facts {
 	}
 	if held := pausedOne(v); held != nil {
 		facts["paused"] = strings.ToLower(held.GetKind()) + "/" + held.GetName()
+	} else if xr := v.Reported(); live.ConditionOf(xr, string(finding.Synced)).Reason == "ReconcilePaused" {
+		facts["resumed"], facts["now"] = strings.ToLower(xr.GetKind())+"/"+xr.GetName(), v.Now.UTC().Format(time.RFC3339)
 	}
 	if v.Machinery.Step != nil {
 		facts["function"] = v.Machinery.Step.Function.Name

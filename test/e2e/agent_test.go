@@ -241,7 +241,22 @@ func (s *scene) whileStopped(name string, do func()) {
 	s.waitCondition(name, "Synced", "False", "ReconcilePaused")
 	s.losePod(name)
 	do()
+	s.resume(name)
+}
+
+// resume a paused Chroma. While its circuit breaker is open, Crossplane drops that event, so this repeats what status advises then.
+func (s *scene) resume(name string) {
+	s.Helper()
 	s.kubectl("annotate", "chroma", name, "crossplane.io/paused-")
+	asked := time.Now()
+	s.waitState("the end of the pause", patience, func() (string, bool) {
+		reason := s.kubectl("get", "chroma", name, "-o", `jsonpath={.status.conditions[?(@.type=="Synced")].reason}`)
+		if reason == "ReconcilePaused" && time.Since(asked) > 30*time.Second {
+			asked = time.Now()
+			s.kubectl("annotate", "chroma", name, "--overwrite", "crossplane.io/reconcile-requested-at="+asked.UTC().Format(time.RFC3339))
+		}
+		return reason, reason != "ReconcilePaused"
+	})
 }
 
 // folderOf a Chroma's volume, or, without a name, of a volume that no PVC uses.

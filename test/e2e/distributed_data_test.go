@@ -214,7 +214,7 @@ func (in *installation) writeGeneratedRecords() {
 	}
 	in.must(writeUpTo(in.client("demo-server", adminToken), 44<<20)) // Other gateways would pass these.
 	compare("without a compactor")
-	in.kubectl("annotate", "chroma", "demo", "crossplane.io/paused-")
+	in.resume("demo")
 	in.kubectl("wait", "statefulset/compaction-service", "--for=jsonpath={.status.readyReplicas}", "--timeout=2m")
 	in.waitIndexed(collection)
 	time.Sleep(3 * time.Second)
