@@ -92,16 +92,16 @@ func TestBackup(t *testing.T) {
 
 	s.kubectl("delete", "namespace", s.namespace, "--timeout=3m")
 	began, restore := time.Now(), s.documented("restore.md", "Restore as a new Chroma")
-	if commands := strings.Count(restore[0], "\n"); commands != 3 {
+	if commands := strings.Count(restore[1], "\n"); commands != 3 {
 		t.Errorf("want three commands after the namespace was lost, got %d", commands)
 	}
-	shell(restore[0])
+	shell(restore[1])
 	s.finds("demo", saved)
 	t.Logf("the restored data could be searched after %s", time.Since(began).Round(time.Second))
 	if got := s.chroma("demo").Status.DataVersion; got != "1.5.9" {
 		t.Errorf("status.dataVersion: want 1.5.9, got %q", got)
 	}
-	shell(strings.Replace(restore[1], "1a2b3c4d", "latest", 1))
+	shell(strings.Replace(restore[0], "1a2b3c4d", "latest", 1))
 
 	plain, run, _ := strings.Cut(s.documented("restore.md", "Restore without Kubernetes")[0], "chroma run --path ")
 	shell(plain)
