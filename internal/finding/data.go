@@ -55,7 +55,7 @@ func Data() []Entry {
 			risks(neverTested).because(onlyBackup),
 		problem(SettingsOutsideLimits, on(UpgradeBlocked), "Change refused: <version> cannot serve the settings of some collections.",
 			advise("Correct the collections.").then(do("Then, to try again", "kubectl chroma restart <name> -n <namespace>")).when(CanRetry),
-			advise("Start the Chroma with an image of Chroma first. Correct the collections, and change the image again.").when(NeverServed),
+			advise("Start the server with an image of Chroma first. Correct the collections, and change the image again.").when(NeverServed),
 			keep).
 			inGeneral("Change refused: the wanted version cannot serve the settings of some collections.").
 			because("The first previews of VecturaDB limit the settings of the vector index. A collection outside a limit fails its requests, and its " +

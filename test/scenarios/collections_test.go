@@ -120,7 +120,7 @@ func TestCloneWithRefusedSettingsNeedsChroma(t *testing.T) {
 	w.annotate("demo", chroma.AnnotationAllowUntestedUpgrade, "1.0.0-preview.3")
 	w.Advance(10 * time.Minute)
 	w.want("demo", finding.UpgradeBlocked, metav1.ConditionTrue, finding.SettingsOutsideLimits)
-	w.says(finding.UpgradeBlocked, "Collection docs", "Start demo with an image of Chroma")
+	w.says(finding.UpgradeBlocked, "Collection docs", "Start the server with an image of Chroma first")
 	w.apply(chromaOf("demo", image159, nil))
 	w.settle()
 	w.want("demo", finding.ServerReady, metav1.ConditionTrue, finding.PodReady)
