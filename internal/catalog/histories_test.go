@@ -67,7 +67,7 @@ func (h *history) play() {
 			h.rebuild(s)
 		case event >= 26:
 			h.revertVolume(s)
-		case event >= 24:
+		case event >= 23:
 			h.replaceVolume(s)
 		case event < 12:
 			h.backUp(s, h.IntN(4) == 0)
