@@ -32,13 +32,14 @@ func TestFailedBuildLosesNothing(t *testing.T) {
 		file   string
 		damage func([]byte) []byte
 		aside  bool
+		want   v1alpha1.VolumeState
 	}{
 		// The number of labels that were given away has two bytes, and gets too low.
 		"UsableIndexStays": {"index_metadata.pickle", func(text []byte) []byte {
 			text[strings.Index(string(text), "total_elements_added")+len("total_elements_added")+2]--
 			return text
-		}, false},
-		"TornIndexIsSetAside": {"link_lists.bin", func(text []byte) []byte { return text[:10] }, true},
+		}, false, v1alpha1.VolumeIndexNotBuilt},
+		"TornIndexIsSetAside": {"link_lists.bin", func(text []byte) []byte { return text[:10] }, true, v1alpha1.VolumeIndexDamaged},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -53,8 +54,8 @@ func TestFailedBuildLosesNothing(t *testing.T) {
 			must(t, os.WriteFile(filepath.Join(folder, filler), make([]byte, int(disk.Free)-200_000), 0o600))
 
 			status, err := prepare.Run(t.Context(), folder, options())
-			if err != nil || status.State != v1alpha1.VolumeIndexDamaged || !strings.Contains(status.Message, "no space") {
-				t.Errorf("want a damaged index, and the cause, got %+v: %v", status, err)
+			if err != nil || status.State != tc.want || !strings.Contains(status.Message, "need 1.5 MiB of free space") {
+				t.Errorf("want %s, and the space that it needs, got %+v: %v", tc.want, status, err)
 			}
 			if tc.aside {
 				index = hnsw.Aside(index)[0]

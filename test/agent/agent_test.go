@@ -182,6 +182,9 @@ func TestNewVolumeKeepsLogFromFirstWrite(t *testing.T) {
 				Size: found.Size, Free: found.Free, Room: found.Room, LogSize: found.LogSize, FreePages: found.FreePages,
 				IndexMemory: 5_064_000, HistorySince: found.HistorySince, Compact: found.Compact, Settings: &report.Settings{},
 				LogKept: true, Collections: 1, Records: 3000, VectorSize: 3000 * 32 * 4,
+				Largest: []report.Collection{
+					{Tenant: "default_tenant", Database: "default_database", Name: "documents", Records: 3000, Memory: 5_064_000},
+				},
 				Prepared: &v1alpha1.VolumeStatus{State: v1alpha1.VolumeEmpty}, Product: v1alpha1.ProductChroma, Version: version,
 			}
 			if diff := cmp.Diff(want, found); diff != "" || found.Free == 0 || found.LogSize < found.VectorSize || found.HistorySince.IsZero() || found.Compact == nil {
@@ -192,14 +195,14 @@ func TestNewVolumeKeepsLogFromFirstWrite(t *testing.T) {
 			status, _ := prepare(t, folder, version)
 			wanted := v1alpha1.VolumeStatus{
 				State: v1alpha1.VolumeIntact, LastProduct: v1alpha1.ProductChroma, LastVersion: version,
-				Versions: map[v1alpha1.Product]string{v1alpha1.ProductChroma: version},
+				Versions: map[v1alpha1.Product]string{v1alpha1.ProductChroma: version}, Receipt: status.Receipt,
 			}
-			if diff := cmp.Diff(wanted, status); diff != "" {
+			if diff := cmp.Diff(wanted, status); diff != "" || status.Receipt == "" {
 				t.Errorf("after the first server: -want, +got:\n%s", diff)
 			}
 			// The kubelet repeats a refused prepare.
 			for range 2 {
-				wanted.State, wanted.Message = v1alpha1.VolumeRefused, ""
+				wanted.State, wanted.Message, wanted.Receipt = v1alpha1.VolumeRefused, "", ""
 				refused, code := prepare(t, folder, "1.0.21", "--unknown")
 				if diff := cmp.Diff(wanted, refused, cmpopts.IgnoreFields(wanted, "Message")); diff != "" || code != 1 {
 					t.Errorf("an older version: exit code %d, -want, +got:\n%s", code, diff)

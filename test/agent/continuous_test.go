@@ -105,10 +105,11 @@ func (s *shipping) list() (kinds string, all []v1alpha1.BackupStatus) {
 	return kinds, all
 }
 
+// wantBackups matches their kinds with a regular expression.
 func (s *shipping) wantBackups(want string) []v1alpha1.BackupStatus {
 	s.Helper()
 	got, all := s.list()
-	if got != want {
+	if !regexp.MustCompile("^" + want + "$").MatchString(got) {
 		s.Fatalf("want the backups %s, got %s: %+v", want, got, all)
 	}
 	return all
@@ -212,6 +213,16 @@ func TestStepsAfterEvents(t *testing.T) { //nolint:tparallel // Its servers need
 		between()
 		s.fixture = s.serve(flags...)
 	}
+	// A volume that went back in time gets an incomplete backup, and no steps until a user has given up its newer data.
+	// The continuous backup can see that confirmation before the user's backup. Then it makes one more, which deletes the old steps.
+	const afterRevert = "F(SFF|FFF)S"
+	confirmLoss := func(s *shipping) {
+		s.await("the report", func() bool {
+			events := s.reported()
+			return events.Ahead.Snapshot != "" && events.Backup != nil && events.Backup.Behind != nil
+		})
+		s.mustSave(s, s.secret, "--confirm-loss="+s.reported().Ahead.Snapshot[:8])
+	}
 	for name, test := range map[string]struct {
 		version string
 		event   func(s *shipping)
@@ -244,7 +255,7 @@ func TestStepsAfterEvents(t *testing.T) { //nolint:tparallel // Its servers need
 			s.awaitSaved()
 			restart(s, func() { s.sql(`DELETE FROM embeddings_queue WHERE seq_id < 100`) })
 		}},
-		"volume from a snapshot": {want: "FSFS", event: func(s *shipping) {
+		"volume from a snapshot": {want: afterRevert, event: func(s *shipping) {
 			snapshot := s.TempDir()
 			restart(s, func() { must(s, os.CopyFS(snapshot, os.DirFS(s.folder))) })
 			s.upsert("undone", 0, 10)
@@ -253,14 +264,16 @@ func TestStepsAfterEvents(t *testing.T) { //nolint:tparallel // Its servers need
 			restart(s, func() { s.folder = snapshot })
 			s.upsert("instead", 20, 30)
 			s.ship()
+			confirmLoss(s)
 		}},
-		"volume from before a collection": {want: "FSFS", event: func(s *shipping) {
+		"volume from before a collection": {want: afterRevert, event: func(s *shipping) {
 			snapshot := s.TempDir()
 			restart(s, func() { must(s, os.CopyFS(snapshot, os.DirFS(s.folder))) })
 			undone, err := s.chroma.CreateCollection(s.Context(), client.Collection{Name: "undone"})
 			must(s, err, s.chroma.Add(s.Context(), undone.ID, documents("undone", 0, 10)))
 			s.awaitSaved()
 			restart(s, func() { s.folder = snapshot })
+			confirmLoss(s)
 		}},
 		"deleted collection with large metadata": {want: "FS", event: func(s *shipping) {
 			large := client.Collection{Name: "large", Metadata: map[string]any{"text": strings.Repeat("x", 5<<20)}}

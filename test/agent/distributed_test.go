@@ -57,6 +57,10 @@ func TestTransferThroughDistributedGateway(t *testing.T) {
 	routes.HandleFunc("/api/v2/pre-flight-checks", func(w http.ResponseWriter, _ *http.Request) {
 		fmt.Fprint(w, `{"max_batch_size":1000,"supports_base64_encoding":true}`)
 	})
+	// A single node has indexed each write that it has acknowledged, but answers this route with 500.
+	routes.HandleFunc("/api/v2/tenants/{t}/databases/{d}/collections/{c}/indexing_status", func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprint(w, `{"op_indexing_progress":1.0,"num_unindexed_ops":0,"num_indexed_ops":0,"total_ops":0}`)
+	})
 	front := httptest.NewServer(routes)
 	t.Cleanup(front.Close)
 	f := behindGateway(t, front.URL, false)

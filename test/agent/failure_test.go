@@ -43,7 +43,7 @@ func TestFailedBackupLeavesServerAlone(t *testing.T) {
 			reason: "The Secret got another password, but the repository has the old one.", secret: f.store.secret("demo", "wrong-horse"),
 			before: func(*testing.T) { f.knows("wrong-horse") }, want: "wrong password",
 		},
-		"OtherSecret": {reason: "The agent does not know the password.", secret: f.store.secret("demo", "wrong-horse"), want: "needs the token"},
+		"OtherSecret": {reason: "The agent does not know the password.", secret: f.store.secret("other", "wrong-horse"), want: "needs the token"},
 		"NoSecret":    {reason: "To wait for the agent would not help.", secret: []string{}, arguments: []string{"--agent=https://127.0.0.1:1"}, want: "has no RESTIC_PASSWORD"},
 		"FullVolume":  {reason: "The copy does not fit.", arguments: []string{"--folder=" + smallVolume(t)}, want: "no space left on device"},
 		"NoAgent":     {reason: "The server is stopped.", arguments: []string{"--agent=https://127.0.0.1:1"}, want: "cannot reach the agent"},
@@ -273,7 +273,7 @@ func TestTwoFirstBackups(t *testing.T) {
 	second := agent(t, append(f.arguments(t), "--uid=other", "--restic="+restic, "--termination-log="+os.DevNull)...)
 	text := `#!/bin/sh
 case "$*" in *" unlock")
-	(cd ` + f.store.folder + `/buckets/backups/shared && mv config keys ` + aside + ` &&
+	[ -e ` + aside + `/config ] || (cd ` + f.store.folder + `/buckets/backups/shared && mv config keys ` + aside + ` &&
 	` + strings.Join(second.Args, " ") + ` && mv ` + aside + `/keys/* keys) >&2 || exit ;;
 esac
 exec ` + restic + ` "$@"

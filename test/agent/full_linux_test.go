@@ -136,6 +136,19 @@ func (f *filling) wantKept(chroma *client.Client) {
 	must(f, err)
 }
 
+// deleteAsAdvised takes smaller batches if the brake asks for that. A single record must always go.
+func (f *filling) deleteAsAdvised(ids []string) {
+	f.Helper()
+	err := f.chroma.Delete(f.Context(), f.collection, client.Selection{IDs: ids})
+	if err == nil || len(ids) == 1 || !strings.Contains(err.Error(), brake.MessageForDeletion(f.folder)) {
+		must(f, err)
+		return
+	}
+	f.Logf("too many records at once: %d", len(ids))
+	f.deleteAsAdvised(ids[:len(ids)/2])
+	f.deleteAsAdvised(ids[len(ids)/2:])
+}
+
 func (f *filling) restart() {
 	f.stop()
 	f.fixture = f.serve()
@@ -188,16 +201,21 @@ func TestDeletionEndsFullVolume(t *testing.T) {
 	for range 3 {
 		f.fill()
 		for len(f.kept) > 10 {
-			must(t, f.chroma.Delete(t.Context(), f.collection, client.Selection{IDs: wide(f.kept[0]).IDs}))
+			f.deleteAsAdvised(wide(f.kept[0]).IDs)
 			f.kept = f.kept[1:]
 		}
 		f.await("room, or a request to restart", func() bool { return !f.needs().Full || f.needs().RestartFreesSpace })
 		t.Logf("after the deletion: %+v, %d bytes of room", f.needs(), *describe(t, f.agent).Room)
-		if f.needs().RestartFreesSpace {
-			f.restart()
-		}
-		for range 10 {
-			f.awaitWrites()
+		// The log frees some room first, so the request to restart can come only when that is used up. The function restarts once.
+		restart := sync.OnceFunc(f.restart)
+		for written := range 10 {
+			f.await("a write that succeeds", func() bool {
+				if f.needs().RestartFreesSpace {
+					t.Logf("a request to restart after %d writes", written)
+					restart()
+				}
+				return f.addBatch() == nil && !f.needs().Full
+			})
 		}
 		f.wantKept(f.chroma)
 	}

@@ -60,6 +60,13 @@ func (v *fragileVald) startEmpty(agent int) {
 	v.agents[agent].Store(started)
 }
 
+// reportRestart to the next Jobs, as the function does.
+func (v *fragileVald) reportRestart(agent string, restored int64) {
+	restarts, err := json.Marshal(map[string]arguments.ValdRestart{agent: {Time: time.Now(), Restored: restored}})
+	must(v.T, err)
+	v.variables = append(v.variables, arguments.VariableValdRestarts+"="+string(restarts))
+}
+
 func (v *fragileVald) insert(agent int, name string, count int) {
 	vald, err := valdclient.New(v.addresses[agent])
 	must(v.T, err)
@@ -92,7 +99,9 @@ func TestNewVectorsHideNoLostIndex(t *testing.T) {
 	v.insert(0, "kept", 420)
 	v.insert(1, "lost", 454)
 	good := v.backUp()
+	endSecond()
 	v.startEmpty(1)
+	v.reportRestart("agent-1", 0)
 	for _, count := range []int{600, 60} {
 		v.insert(1, fmt.Sprint(count, "-"), count)
 		got := v.backUp()
@@ -132,9 +141,7 @@ func TestRestoreIsBaselineOfVald(t *testing.T) {
 	restored := "--restored=" + good.Snapshot + "@" + time.Now().Format(time.RFC3339)
 
 	v.startEmpty(1)
-	restarts, err := json.Marshal(map[string]arguments.ValdRestart{"agent-1": {Time: time.Now(), Restored: 20}})
-	must(t, err)
-	v.variables = append(v.variables, arguments.VariableValdRestarts+"="+string(restarts))
+	v.reportRestart("agent-1", 20)
 	v.insert(1, "new", 30)
 	wantLoss(t, v.backUp("--uid=second", restored), good, "the agent agent-1 lost")
 	annotate := regexp.MustCompile(`kubectl annotate valdoperatorrelease other --overwrite vald.vdaas.org/loss-handled=\S+Z -n apps\n`)
