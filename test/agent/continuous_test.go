@@ -105,11 +105,10 @@ func (s *shipping) list() (kinds string, all []v1alpha1.BackupStatus) {
 	return kinds, all
 }
 
-// wantBackups matches their kinds with a regular expression.
 func (s *shipping) wantBackups(want string) []v1alpha1.BackupStatus {
 	s.Helper()
 	got, all := s.list()
-	if !regexp.MustCompile("^" + want + "$").MatchString(got) {
+	if got != want {
 		s.Fatalf("want the backups %s, got %s: %+v", want, got, all)
 	}
 	return all
@@ -214,8 +213,7 @@ func TestStepsAfterEvents(t *testing.T) { //nolint:tparallel // Its servers need
 		s.fixture = s.serve(flags...)
 	}
 	// A volume that went back in time gets an incomplete backup, and no steps until a user has given up its newer data.
-	// The continuous backup can see that confirmation before the user's backup. Then it makes one more, which deletes the old steps.
-	const afterRevert = "F(SFF|FFF)S"
+	const afterRevert = "FSFFS"
 	confirmLoss := func(s *shipping) {
 		s.await("the report", func() bool {
 			events := s.reported()

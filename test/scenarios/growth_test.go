@@ -253,7 +253,7 @@ func TestPodThatIsTooSmallIsNeverReady(t *testing.T) {
 	}
 }
 
-// Each step is a restart, so the limit must not feel its way to a need that the agent has reported.
+// Each step is a restart, so one step must cover a need that the agent has reported.
 func TestLimitReachesReportedNeedInOneStep(t *testing.T) {
 	t.Parallel()
 	skip.Below(t, level.Merge)
