@@ -163,7 +163,8 @@ func TestRepairKeepsFilesOfUsers(t *testing.T) {
 func TestUnbuiltIndexKeepsLog(t *testing.T) {
 	t.Parallel()
 	program := server.Require(t, testVersion)
-	data, _ := documents(t, program, true)
+	data, contents := documents(t, program, true)
+	records := int64(len(contents["documents"]))
 	limit, err := repair.MemoryLimit()
 	must(t, err)
 	for name, tc := range map[string]struct{ keepLog, full bool }{"WithoutKeepLog": {}, "FullVolume": {keepLog: true, full: true}} {
@@ -188,7 +189,7 @@ func TestUnbuiltIndexKeepsLog(t *testing.T) {
 				}
 				// With the whole need in the report, the limit grows in one step.
 				const linkSize = 4
-				if least := 1000 * 2 * links * linkSize; want == v1alpha1.VolumeIndexNotBuilt && (status.Needs == nil || status.Needs.Memory < least) {
+				if least := records * 2 * links * linkSize; want == v1alpha1.VolumeIndexNotBuilt && (status.Needs == nil || status.Needs.Memory < least) {
 					t.Errorf("want a need of at least %d bytes, got %+v", least, status.Needs)
 				}
 			}
