@@ -15,6 +15,10 @@ import (
 	"github.com/function-chroma/function-chroma/internal/words"
 )
 
+// A gap between a volume and a backup that it lacks lasts until the next start of the server or a newer backup. The
+// receipt alone would end it too early: it has a confirmed loss before the repository has the backup with it.
+type gap struct{ start, backup string }
+
 // follow the newest backup of the volume, or start a full one.
 func (s *Shipper) follow(ctx context.Context) error {
 	if s.chain == nil && s.full.running != nil {
@@ -38,7 +42,9 @@ func (s *Shipper) follow(ctx context.Context) error {
 	s.listAt, s.listWarning = time.Now().Add(listInterval), cmp.Or(all.Unreadable(), all.Rivalry(s.Of))
 	s.cleanup.replaced = nil // The repository can have changed since.
 	ahead, isBehind := all.Ahead(s.Of, volume)
-	if isBehind { // Steps could continue an older backup, and would become latest.
+	present := gap{start: volume.Start, backup: ahead.ID}
+	if isBehind || s.gap != nil && *s.gap == present { // Steps could continue an older backup, and would become latest.
+		s.gap = &present
 		s.Health.setAhead(ahead.AsNewer())
 		return s.needFullBackup(ctx, lineage, fmt.Errorf("the volume lacks writes of the backup %.8s", ahead.ID))
 	}

@@ -64,6 +64,8 @@ type Shipper struct {
 		id    string
 		cause error
 	}
+	// gap is the last one that was found, or nil.
+	gap  *gap
 	full fullBackups
 	// refusedSince is when the agent first said that no steps are possible.
 	refusedSince time.Time

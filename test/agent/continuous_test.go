@@ -219,7 +219,13 @@ func TestStepsAfterEvents(t *testing.T) { //nolint:tparallel // Its servers need
 			events := s.reported()
 			return events.Ahead.Snapshot != "" && events.Backup != nil && events.Backup.Behind != nil
 		})
-		s.mustSave(s, s.secret, "--confirm-loss="+s.reported().Ahead.Snapshot[:8])
+		// The volume learns of the confirmation some rounds before the repository has that backup.
+		slow := s.store.behind(func(request *http.Request) {
+			if request.Method == http.MethodPut && strings.Contains(request.URL.Path, "/snapshots/") {
+				time.Sleep(10 * s.interval)
+			}
+		})
+		s.mustSave(s, slow, "--confirm-loss="+s.reported().Ahead.Snapshot[:8])
 	}
 	for name, test := range map[string]struct {
 		version string
