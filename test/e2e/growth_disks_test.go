@@ -66,10 +66,14 @@ func (s *scene) provideDisk(ctx context.Context, pvc corev1.PersistentVolumeClai
 	if output, err := s.node.Inside(ctx, "sh", "-ec", sizeDisk, folder, strconv.FormatInt(request.Value(), 10)).CombinedOutput(); err != nil {
 		return fmt.Errorf("cannot size the disk: %w: %s", err, output)
 	}
-	err := s.applyText(ctx, fmt.Appendf(nil, `{apiVersion: v1, kind: PersistentVolume, metadata: {name: %s}, spec: {
+	// The oldest kubectl takes text that begins with a brace for JSON.
+	err := s.applyText(ctx, fmt.Appendf(nil, `apiVersion: v1
+kind: PersistentVolume
+metadata: {name: %s}
+spec: {
   capacity: {storage: %s}, accessModes: [ReadWriteOnce], storageClassName: %s, persistentVolumeReclaimPolicy: Retain,
   claimRef: {namespace: %[3]s, name: %s, uid: %q}, local: {path: %q},
-  nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: Exists}]}]}}}}`,
+  nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: Exists}]}]}}}`,
 		name, request, s.namespace, pvc.Name, pvc.UID, folder))
 	if pvc.Status.Phase != corev1.ClaimBound {
 		return err
