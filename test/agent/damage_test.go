@@ -219,14 +219,14 @@ func TestDamagedDataIsSavedAnew(t *testing.T) {
 	for skips, want := range map[bool]result{false: {true, true, true}, true: {}} {
 		name := fmt.Sprint("skips-", skips)
 		f.store.create(name)
-		secret, damaging := f.store.secret(name, password), filepath.Join(t.TempDir(), "restic")
-		must(t, os.WriteFile(damaging, fmt.Appendf(nil, `#!/bin/sh
+		secret := f.store.secret(name, password)
+		damaging := resticScript(t, fmt.Sprintf(`#!/bin/sh
 %q "$@" || exit
 if [ "$2" = backup ] && mkdir "$0.once" 2>/dev/null; then
   pack=$(ls -S %q/data/*/* | head -1)
   chmod u+w "$pack" && printf damaged | dd of="$pack" bs=1 seek=2000 conv=notrunc 2>/dev/null
 fi
-`, restic(t), filepath.Join(f.store.folder, "buckets", "backups", name)), 0o700))
+`, restic(t), filepath.Join(f.store.folder, "buckets", "backups", name)))
 		status := f.mustSave(t, secret, "--restic="+damaging, fmt.Sprint("--skip-read-back=", skips))
 		message, restores := run(t, secret, "restore", "--folder="+t.TempDir(), "--of=demo")
 		if diff := cmp.Diff(want, result{status.ProvenAt != nil, strings.Contains(status.Message, "saved anew"), restores}); diff != "" {

@@ -269,7 +269,7 @@ func TestLostNodeStopsNoBackups(t *testing.T) {
 func TestTwoFirstBackups(t *testing.T) {
 	skip.Below(t, level.All)
 	f := start(t, 100)
-	restic, script, aside, secret := restic(t), filepath.Join(t.TempDir(), "restic"), t.TempDir(), f.store.secret("shared", password)
+	restic, aside, secret := restic(t), t.TempDir(), f.store.secret("shared", password)
 	second := agent(t, append(f.arguments(t), "--uid=other", "--restic="+restic, "--termination-log="+os.DevNull)...)
 	text := `#!/bin/sh
 case "$*" in *" unlock")
@@ -278,10 +278,7 @@ case "$*" in *" unlock")
 esac
 exec ` + restic + ` "$@"
 `
-	if err := os.WriteFile(script, []byte(text), 0o700); err != nil {
-		t.Fatal(err)
-	}
-	t.Setenv("RESTIC", script)
+	t.Setenv("RESTIC", resticScript(t, text))
 	f.mustBackup(t, secret)
 	for _, check := range []string{"check --read-data", "snapshots"} {
 		command := exec.CommandContext(t.Context(), restic, strings.Fields(check)...)

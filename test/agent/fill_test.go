@@ -141,9 +141,7 @@ func TestInterruptedCreationIsFinished(t *testing.T) {
 	skip.Below(t, level.All)
 	s := startStore(t)
 	s.create("first")
-	stopping := filepath.Join(t.TempDir(), "restic")
-	script := "#!/bin/sh\ncase $2 in unlock) exit 1 ;; esac\nexec " + restic(t) + ` "$@"`
-	must(t, os.WriteFile(stopping, []byte(script), 0o700))
+	stopping := resticScript(t, "#!/bin/sh\ncase $2 in unlock) exit 1 ;; esac\nexec "+restic(t)+` "$@"`)
 	for _, next := range []string{"restore", "backup"} {
 		secret := s.secret(next, password)
 		fixture{TB: t}.environment(secret)

@@ -50,10 +50,8 @@ func (s *store) saveRandom(host string) {
 // recorded runs the real restic. The function returns the commands so far.
 func recorded(t *testing.T) (program repository.Repository, commands func() []string) {
 	t.Helper()
-	script, log := filepath.Join(t.TempDir(), "restic"), filepath.Join(t.TempDir(), "log")
-	if err := os.WriteFile(script, []byte("#!/bin/sh\necho $2 >>"+log+"\nexec "+restic(t)+` "$@"`), 0o700); err != nil {
-		t.Fatal(err)
-	}
+	log := filepath.Join(t.TempDir(), "log")
+	script := resticScript(t, "#!/bin/sh\necho $2 >>"+log+"\nexec "+restic(t)+` "$@"`)
 	return repository.Flags{Restic: script}.Open(t.TempDir()), func() []string {
 		text, _ := os.ReadFile(log)
 		return strings.Fields(string(text))

@@ -26,11 +26,13 @@ func restic(t testing.TB) string {
 case "$*" in *init) set -- "$@" --insecure-kdf ;; esac
 exec ` + program.Restic(t) + ` "$@"
 `
-	script := filepath.Join(t.TempDir(), "restic")
-	if err := os.WriteFile(script, []byte(text), 0o700); err != nil {
-		t.Fatal(err)
-	}
-	return script
+	return resticScript(t, text)
+}
+
+// resticScript is a program that the agent runs in place of restic.
+func resticScript(t testing.TB, text string) string {
+	t.Helper()
+	return program.Script(t, "restic", text)
 }
 
 // A watchedRestic also writes its errors into a log. Its flag is for the agent.
@@ -38,8 +40,8 @@ type watchedRestic struct{ flag, log string }
 
 func watchRestic(t testing.TB) watchedRestic {
 	t.Helper()
-	script, log := filepath.Join(t.TempDir(), "restic"), filepath.Join(t.TempDir(), "log")
-	must(t, os.WriteFile(script, []byte("#!/bin/bash\nexec "+restic(t)+` "$@" 2> >(tee -a `+log+" >&2)"), 0o700))
+	log := filepath.Join(t.TempDir(), "log")
+	script := resticScript(t, "#!/bin/bash\nexec "+restic(t)+` "$@" 2> >(tee -a `+log+" >&2)")
 	return watchedRestic{flag: "--restic=" + script, log: log}
 }
 

@@ -63,15 +63,12 @@ func TestRetentionOfOtherChromaIsNoDamage(t *testing.T) {
 		}
 	}
 	// The first download takes as long as one backup of another Chroma.
-	slow, stalled, resumed := filepath.Join(signals, "restic"), filepath.Join(signals, "stalled"), filepath.Join(signals, "resumed")
-	script := fmt.Sprintf(`#!/bin/bash
+	stalled, resumed := filepath.Join(signals, "stalled"), filepath.Join(signals, "resumed")
+	slow := program.Script(t, "restic", fmt.Sprintf(`#!/bin/bash
 set -o pipefail
 [ "$2" = dump ] && [ ! -e %[2]s ] || exec %[1]s "$@"
 %[1]s "$@" | { head -c 100000; touch %[2]s; until [ -e %[3]s ]; do sleep 0.05; done; cat; }
-`, restic, stalled, resumed)
-	if err := os.WriteFile(slow, []byte(script), 0o700); err != nil {
-		t.Fatal(err)
-	}
+`, restic, stalled, resumed))
 	other := make(chan error, 1)
 	go func() {
 		for _, err := os.Stat(stalled); err != nil && t.Context().Err() == nil; _, err = os.Stat(stalled) {
