@@ -141,8 +141,6 @@ type pastRecord struct {
 	id string
 	// life before the cut.
 	life []chromadb.Change
-	// deleted says that its row is gone, or belongs to a later life.
-	deleted bool
 }
 
 // rewindCollection removes the writes after an entry, and returns the number of their records. If the collection was deleted, it writes
@@ -152,17 +150,13 @@ func rewindCollection(ctx context.Context, t chromadb.Tables, c *chromadb.Collec
 		return 0, err
 	}
 	var records []pastRecord
-	var additions []int64
-	revived := int64(math.MaxInt64)
+	var added []addition
 	if err := chromadb.EachRecord(ctx, t, c, func(id string, changes []chromadb.Change) error {
 		changes, _ = chromadb.UpTo(changes, c.Applied)
 		earlier, later := chromadb.UpTo(changes, kept)
-		r := pastRecord{id: id, life: chromadb.LifeOf(earlier), deleted: slices.ContainsFunc(later, func(c chromadb.Change) bool { return c.Operation == chromadb.OpDelete })}
+		r := pastRecord{id: id, life: chromadb.LifeOf(earlier)}
 		if len(r.life) > 0 && r.life[0].Operation == chromadb.OpAdd {
-			additions = append(additions, r.life[0].Number)
-		}
-		if (r.deleted || wasDeleted) && len(r.life) > 0 {
-			revived = min(revived, r.life[len(r.life)-1].Number)
+			added = append(added, addition{number: r.life[0].Number, last: r.life[len(r.life)-1].Number})
 		}
 		if len(later) > 0 || wasDeleted {
 			records = append(records, r)
@@ -178,15 +172,8 @@ func rewindCollection(ctx context.Context, t chromadb.Tables, c *chromadb.Collec
 			return 0, err
 		}
 	}
-	// A record that comes back gets the highest row. Check would conclude that the other records are older than their additions.
-	slices.Sort(additions)
-	for _, number := range additions {
-		if number <= revived {
-			continue
-		}
-		if err := t.Exec(context.WithoutCancel(ctx), `UPDATE embeddings_queue SET operation = ? WHERE seq_id = ?`, chromadb.OpUpsert, number); err != nil {
-			return 0, err
-		}
+	if err := upsertOvertaken(context.WithoutCancel(ctx), t, c, added); err != nil {
+		return 0, err
 	}
 	return len(records), cutLog(ctx, t, c, kept)
 }
