@@ -52,6 +52,20 @@ func (f *forgotten) note(s *served, written journal) {
 	}
 }
 
+// noteFirstRepair of some collections. The first agent still builds a cosine index after Chroma has forgotten the space.
+func (f *forgotten) noteFirstRepair(s *served, written journal, rebuilt []string) {
+	for p, vectors := range written.contents().vectors() {
+		if _, _, name := p.parts(); !slices.Contains(rebuilt, name) {
+			continue
+		}
+		_, collection, err := p.open(s.t, s.client())
+		must(s.t, err)
+		if slices.Contains(f.collections, collection.ID) {
+			f.inIndex = f.inIndex.with(slices.Collect(maps.Values(vectors)))
+		}
+	}
+}
+
 // fork copies the vectors that the index returns into the log.
 func (f *forgotten) fork(vectors [][]float32) {
 	f.inLog = f.inLog.with(slices.DeleteFunc(slices.Clone(vectors), func(vector []float32) bool { return !f.inIndex.has(vector) }))

@@ -319,7 +319,9 @@ func (l *timeline) start(with agent) *served {
 	case agentFirst:
 		status := l.prepareWithAgentOf(firstRelease, l.folder, "")
 		if l.promised = present; status.State != v1alpha1.VolumeEmpty { // Its watch adds nothing to a volume with data.
-			return l.serve(l.folder)
+			s := l.serve(l.folder)
+			l.writer.forgotten.noteFirstRepair(s, l.writer.journal, status.Collections)
+			return s
 		}
 		return l.serveWithAgent(l.folder)
 	default:
