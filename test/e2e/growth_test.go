@@ -68,14 +68,16 @@ type grower struct {
 func newGrower(t *testing.T, port string, plan importPlan, ceilings bool) *grower {
 	t.Helper()
 	g := &grower{importPlan: plan, chromaVictim: newSingleNodeVictim(t, port, 0, map[string]any{"gateway": map[string]any{"replicas": 1}})}
-	g.provideDisks()
 	g.setInFile("spec.backup.schedule", dailyLater)
 	g.setInFile("spec.storage.size", "200Mi")
 	g.setInFile("spec.resources.limits.memory", "300Mi")
+	disks := steadyDisk
 	if ceilings {
+		disks = usualDisk
 		g.setInFile("spec.storage.maxSize", "20Gi")
 		g.setInFile("spec.maxMemory", "8Gi")
 	}
+	g.provideDisks(disks)
 	g.backUpContinuously()
 	g.waitReason("Ready", "Available")
 	g.waitGateway("demo")
