@@ -13,11 +13,14 @@ import (
 	"strings"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/decider/vald/values"
+	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/test/support/dataset"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
@@ -52,8 +55,15 @@ func setOverlay(fields string) step {
 
 func serverRuns(p *patient) {
 	p.waitStatus("a server with the latest spec", func(status string) bool {
-		return strings.Contains(status, "/demo  Ready") && !strings.Contains(status, "CompactPending")
+		return strings.Contains(status, "/demo  Ready") && !strings.Contains(status, "CompactPending") &&
+			!slices.ContainsFunc(p.chroma("demo").Status.Conditions, announcesNewServer)
 	})
+}
+
+// announcesNewServer is also true while the old server is still ready, and waits for its replacement.
+func announcesNewServer(c metav1.Condition) bool {
+	isOfServer := c.Type == string(finding.ServerReady) || c.Type == string(finding.UpgradeBlocked)
+	return isOfServer && finding.Lookup(finding.Reason(c.Reason)).Level == finding.Waiting
 }
 
 func deletePod(p *patient)    { p.losePod("demo") }
@@ -118,10 +128,11 @@ func revertVolume(save step) step {
 	}
 }
 
+// mountReadOnly needs its own file system, because the oldest kubelet makes a read-only bind mount writable.
 func mountReadOnly(p *patient) {
-	p.onStoppedVolume(`mount --bind "$0" "$0"; mount -o remount,bind,ro "$0"`)
+	p.onStoppedVolume(`mount -t tmpfs tmpfs "$0"; cp -a . "$0"; mount -o remount,ro "$0"`)
 }
-func mountWritable(p *patient) { p.inside("", "mount", "-o", "remount,bind,rw", p.folderOf("demo")) }
+func mountWritable(p *patient) { p.inside("", "mount", "-o", "remount,rw", p.folderOf("demo")) }
 
 // removeFolder of a hostPath volume. The kubelet creates it again as root.
 func removeFolder(p *patient) { p.onStoppedVolume(`cd /; rm -r "$0"`) }
