@@ -130,7 +130,7 @@ func revertVolume(save step) step {
 
 // mountReadOnly needs its own file system, because the oldest kubelet makes a read-only bind mount writable.
 func mountReadOnly(p *patient) {
-	p.onStoppedVolume(`mount -t tmpfs tmpfs "$0"; cp -a . "$0"; mount -o remount,ro "$0"`)
+	p.onStoppedVolume(`mount -t tmpfs disk "$0"; cp -a . "$0"; mount -o remount,ro "$0"`)
 }
 func mountWritable(p *patient) { p.inside("", "mount", "-o", "remount,rw", p.folderOf("demo")) }
 

@@ -230,14 +230,18 @@ func TestFullVolume(t *testing.T) {
 	overlap(t)
 	g := newGrower(t, "7095", ofVectors, false)
 	stop := g.watchForProblems(finding.VolumeFull)
-	err := g.importUntil(func() bool { return g.batches.Load() > 500 })
-	g.says(fmt.Sprint(err), "The volume "+g.namespace+"/demo-1 has no room")
-	g.waitReason(string(finding.CapacityAvailable), string(finding.VolumeFull))
+	fill := func() {
+		err := g.importUntil(func() bool { return g.batches.Load() > 500 })
+		g.says(fmt.Sprint(err), "The volume "+g.namespace+"/demo-1 has no room")
+		g.waitReason(string(finding.CapacityAvailable), string(finding.VolumeFull))
+	}
+	fill()
 	g.hasImport()
 	g.waitSaved("demo")
 	g.backsUpAll()
 	g.shown(fine, "restart", "demo", "--yes", "--wait")
 	g.hasImport()
+	fill() // An emptied WAL can leave room for a few more batches.
 	status := g.showStatus(fine)
 	if headline, _, _ := strings.Cut(status, "\n\n"); !strings.Contains(headline, "is full") {
 		t.Errorf("the headline lacks the full volume: %s", headline)
