@@ -22,7 +22,7 @@ type mountOptions string
 
 const (
 	usualDisk mountOptions = "loop"
-	// A steadyDisk stays full. A usual one sets space aside behind growing files, and returns it after five minutes.
+	// A steadyDisk sets no space aside behind growing files. A usual one does, and returns it after five minutes.
 	steadyDisk mountOptions = "loop,allocsize=64k"
 )
 

@@ -52,10 +52,14 @@ func (f *forgotten) note(s *served, written journal) {
 	}
 }
 
-// noteFirstRepair of some collections. The first agent still builds a cosine index after Chroma has forgotten the space.
-func (f *forgotten) noteFirstRepair(s *served, written journal, rebuilt []string) {
+// noteFirstRepair notes the vectors of each rebuilt index. The first agent builds a cosine index even after
+// Chroma has forgotten the space.
+func (f *forgotten) noteFirstRepair(s *served, written journal, status v1alpha1.VolumeStatus) {
+	if status.State != v1alpha1.VolumeIndexRebuilt {
+		return
+	}
 	for p, vectors := range written.contents().vectors() {
-		if _, _, name := p.parts(); !slices.Contains(rebuilt, name) {
+		if _, _, name := p.parts(); !slices.Contains(status.Collections, name) {
 			continue
 		}
 		_, collection, err := p.open(s.t, s.client())

@@ -320,7 +320,7 @@ func (l *timeline) start(with agent) *served {
 		status := l.prepareWithAgentOf(firstRelease, l.folder, "")
 		if l.promised = present; status.State != v1alpha1.VolumeEmpty { // Its watch adds nothing to a volume with data.
 			s := l.serve(l.folder)
-			l.writer.forgotten.noteFirstRepair(s, l.writer.journal, status.Collections)
+			l.writer.forgotten.noteFirstRepair(s, l.writer.journal, status)
 			return s
 		}
 		return l.serveWithAgent(l.folder)
