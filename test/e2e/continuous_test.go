@@ -41,7 +41,7 @@ func TestContinuousBackup(t *testing.T) {
 	c.waitReason(continuousReady, "ContinuousDelayed", "connection refused")
 	t.Log(c.waitCondition("demo", continuousReady, "False", "ContinuousDelayed"))
 	if c.addRecords(); !c.state().isReady() {
-		t.Error("the outage of the store has made the Chroma unready")
+		c.Error("the outage of the store has made the Chroma unready")
 	}
 	c.startRepository()
 	c.waitReason(continuousReady, "ContinuousCurrent")

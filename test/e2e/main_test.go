@@ -48,6 +48,7 @@ func run(m *testing.M) int {
 		panic(err)
 	}
 	code := m.Run()
+	defer failures.print(os.Stderr)
 	if err := world.close(ctx); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		return 1

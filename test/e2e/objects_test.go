@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"os"
 	"strconv"
-	"strings"
 	"testing"
 	"time"
 
@@ -150,10 +149,14 @@ func (s *scene) firstSeed() uint64 {
 func (s *scene) dump() {
 	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
 	defer cancel()
-	for _, what := range []string{"chromas,objects.kubernetes.m.crossplane.io,pods,persistentvolumeclaims -o yaml", "events --sort-by=.metadata.creationTimestamp"} {
-		output, err := s.run(ctx, nil, "kubectl", append([]string{"get", "-n", s.namespace}, strings.Fields(what)...)...)
-		s.Logf("%v\n%s", err, output[:min(len(output), 20000)])
+	const limit = 20000
+	get := func(what ...string) (string, error) {
+		return s.run(ctx, nil, "kubectl", append([]string{"get", "-n", s.namespace}, what...)...)
 	}
+	objects, err := get("chromas,objects.kubernetes.m.crossplane.io,pods,persistentvolumeclaims", "-o", "yaml")
+	s.Logf("%v\n%s", err, objects[:min(len(objects), limit)])
+	events, err := get("events", "--sort-by=.metadata.creationTimestamp")
+	s.Logf("%v\n%s", err, events[max(0, len(events)-limit):]) // The newest ones explain the failure.
 }
 
 // apply a manifest as a user does.
