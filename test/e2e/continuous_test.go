@@ -77,13 +77,20 @@ func (c *chromaVictim) backUpContinuously() {
 	}
 }
 
+// causesFullBackup waits for the one that the steps continue. After a restore, the backup of a Job comes before it.
 func (c *chromaVictim) causesFullBackup(event func()) {
 	c.Helper()
 	before := c.state().Backup.Snapshot
 	event()
-	took := c.wait("a new full backup in the status", 2*patience, eachSecond(func() (string, bool) {
+	took := c.wait("a new full backup in the status, which the steps continue", 2*patience, eachSecond(func() (string, bool) {
 		state := c.state()
-		return fmt.Sprint(meta.FindStatusCondition(state.Conditions, continuousReady)), state.Backup.Snapshot != before
+		seen := fmt.Sprint(meta.FindStatusCondition(state.Conditions, continuousReady))
+		if state.Backup.Snapshot == before {
+			return seen, false
+		}
+		log, err := c.tryKubectl("logs", "deployment/"+chroma.ContinuousName("demo"), "-c", chroma.ContainerContinuous)
+		return fmt.Sprintln(seen, state.Backup.Snapshot, log, err),
+			strings.Contains(log, fmt.Sprintf("Continuing the full backup %.8s", state.Backup.Snapshot))
 	}))
 	c.Logf("the status has the full backup after %s", took.Round(time.Second))
 	c.waitReason("BackupReady", "BackupSucceeded")
