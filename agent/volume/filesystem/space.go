@@ -27,6 +27,13 @@ func Read(folder string) (Space, error) {
 	// As in df: the server cannot use the space that the file system reserves for root.
 	d := Space{Size: float64(found.Blocks-found.Bfree+found.Bavail) * float64(found.Bsize), Free: float64(found.Bavail) * float64(found.Bsize)}
 	d.Local = isLocal(&found)
+	if preallocates(&found) && d.Free < d.Size/2 { // With more room, the search would change nothing.
+		spare := preallocated(folder)
+		// Space that was set aside during the search must not count twice.
+		if err := unix.Statfs(folder, &found); err == nil {
+			d.Free = min(d.Free, float64(found.Bavail)*float64(found.Bsize)) + float64(spare)
+		}
+	}
 	return d, nil
 }
 

@@ -14,6 +14,8 @@ import (
 
 func isLocal(filesystem *unix.Statfs_t) bool { return filesystem.Flags&unix.MNT_LOCAL != 0 }
 
+func preallocates(*unix.Statfs_t) bool { return false }
+
 // Sync writes each file below a folder. macOS has no call that waits for the whole page cache of a disk.
 func Sync(folder string) error {
 	return filepath.WalkDir(folder, func(path string, entry fs.DirEntry, err error) error {

@@ -19,6 +19,8 @@ func isLocal(filesystem *unix.Statfs_t) bool {
 	return false
 }
 
+func preallocates(filesystem *unix.Statfs_t) bool { return filesystem.Type == unix.XFS_SUPER_MAGIC }
+
 // Sync writes the page cache of the disk with a folder.
 func Sync(folder string) error {
 	file, err := os.Open(folder)
