@@ -13,7 +13,7 @@ import (
 func smallPatient(t *testing.T, port string) *patient {
 	t.Helper()
 	c := newSingleNodeVictim(t, port, 0, map[string]any{"backup": yearlyBackup()})
-	c.provideDisks(usualDisk)
+	c.provideDisks()
 	c.setInFile("spec.storage.size", "200Mi")
 	c.setInFile("spec.backup.schedule", dailyLater)
 	return admit(c.disaster)

@@ -17,17 +17,8 @@ import (
 	"k8s.io/utils/ptr"
 )
 
-// mountOptions of an XFS disk.
-type mountOptions string
-
-const (
-	usualDisk mountOptions = "loop"
-	// A steadyDisk sets no space aside behind growing files. A usual one does, and returns it after five minutes.
-	steadyDisk mountOptions = "loop,allocsize=64k"
-)
-
 // sizeDisk creates an XFS disk in the folder $0, or enlarges it, so that it has $1 bytes beside its journal. The least
-// that XFS allows are 236 MiB. $2 has the mount options.
+// that XFS allows are 236 MiB.
 const sizeDisk = `size=$(($1 + (64 << 20)))
 mkdir -p "$0"
 truncate -s $((size > 300 << 20 ? size : 300 << 20)) "$0.xfs"
@@ -36,12 +27,12 @@ if mountpoint -q "$0"; then
 	xfs_growfs "$0"
 else
 	mkfs.xfs -q "$0.xfs"
-	mount -o "$2" "$0.xfs" "$0"
+	mount -o loop "$0.xfs" "$0"
 fi`
 
 // provideDisks does the work of a driver for the StorageClass with the name of the namespace, until the test ends. Each
 // volume really fills and grows. A tmpfs would count as memory of the server.
-func (s *scene) provideDisks(options mountOptions) {
+func (s *scene) provideDisks() {
 	s.Helper()
 	s.kubectl("patch", "storageclass", s.namespace, "-p", `{"allowVolumeExpansion": true}`)
 	s.Cleanup(func() {
@@ -54,7 +45,7 @@ func (s *scene) provideDisks(options mountOptions) {
 		for i := 0; err == nil && i < len(list.Items); i++ {
 			pvc := corev1.PersistentVolumeClaim{}
 			if err = runtime.DefaultUnstructuredConverter.FromUnstructured(list.Items[i].Object, &pvc); err == nil {
-				err = s.provideDisk(ctx, pvc, options)
+				err = s.provideDisk(ctx, pvc)
 			}
 		}
 		time.Sleep(time.Second / 4)
@@ -62,7 +53,7 @@ func (s *scene) provideDisks(options mountOptions) {
 	})
 }
 
-func (s *scene) provideDisk(ctx context.Context, pvc corev1.PersistentVolumeClaim, options mountOptions) error {
+func (s *scene) provideDisk(ctx context.Context, pvc corev1.PersistentVolumeClaim) error {
 	request, name := pvc.Spec.Resources.Requests.Storage(), s.unique+"-"+string(pvc.UID[:8])
 	isOurs := ptr.Deref(pvc.Spec.StorageClassName, "") == s.namespace && pvc.DeletionTimestamp == nil
 	if !isOurs || request.Cmp(*pvc.Status.Capacity.Storage()) <= 0 {
@@ -72,8 +63,7 @@ func (s *scene) provideDisk(ctx context.Context, pvc corev1.PersistentVolumeClai
 	if volume, err := s.get(ctx, kindVolume, "", name); err != nil || volume != nil && pvc.Status.Phase != corev1.ClaimBound {
 		return err
 	}
-	command := s.node.Inside(ctx, "sh", "-ec", sizeDisk, folder, strconv.FormatInt(request.Value(), 10), string(options))
-	if output, err := command.CombinedOutput(); err != nil {
+	if output, err := s.node.Inside(ctx, "sh", "-ec", sizeDisk, folder, strconv.FormatInt(request.Value(), 10)).CombinedOutput(); err != nil {
 		return fmt.Errorf("cannot size the disk: %w: %s", err, output)
 	}
 	// The oldest kubectl takes text that begins with a brace for JSON.

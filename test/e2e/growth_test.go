@@ -71,13 +71,11 @@ func newGrower(t *testing.T, port string, plan importPlan, ceilings bool) *growe
 	g.setInFile("spec.backup.schedule", dailyLater)
 	g.setInFile("spec.storage.size", "200Mi")
 	g.setInFile("spec.resources.limits.memory", "300Mi")
-	disks := steadyDisk
 	if ceilings {
-		disks = usualDisk
 		g.setInFile("spec.storage.maxSize", "20Gi")
 		g.setInFile("spec.maxMemory", "8Gi")
 	}
-	g.provideDisks(disks)
+	g.provideDisks()
 	g.backUpContinuously()
 	g.waitReason("Ready", "Available")
 	g.waitGateway("demo")

@@ -39,7 +39,7 @@ func mountXFS(t *testing.T) string {
 
 // TestFreeSpaceOfXFS grows two files beyond 64 MiB, where df loses a quarter of the disk at once.
 func TestFreeSpaceOfXFS(t *testing.T) {
-	skip.Below(t, level.Merge)
+	skip.Below(t, level.All)
 	folder, page := mountXFS(t), make([]byte, 4096)
 	create := func(name string) *os.File {
 		path := filepath.Join(folder, name)
