@@ -99,15 +99,21 @@ type guarded struct {
 
 func newGuarded(s *scene) *guarded {
 	const name, token = "demo", "T0ken.s3cret~5b2e"
-	secret, roots := tlsSecret(s.T, name+"-tls"), x509.NewCertPool()
-	roots.AppendCertsFromPEM([]byte(secret["stringData"].(map[string]any)["tls.crt"].(string)))
-	s.apply(secret)
+	trust := s.createCertificate(name + "-tls")
 	s.kubectl("create", "secret", "generic", name+"-tokens", "--from-literal=app="+token)
 	g := &guarded{version: "1.5.0"}
 	s.apply(g.manifest(name))
 	s.waitReady(name, g.version)
-	g.application = s.newApplication(name, token, &tls.Config{RootCAs: roots, ServerName: "example.com"})
+	g.application = s.newApplication(name, token, trust)
 	return g
+}
+
+// createCertificate in a Secret, and return the settings of a client that trusts it.
+func (s *scene) createCertificate(name string) *tls.Config {
+	secret, roots := tlsSecret(s.T, name), x509.NewCertPool()
+	roots.AppendCertsFromPEM([]byte(secret["stringData"].(map[string]any)["tls.crt"].(string)))
+	s.apply(secret)
+	return &tls.Config{RootCAs: roots, ServerName: "example.com"}
 }
 
 func (g *guarded) manifest(name string) map[string]any {

@@ -106,14 +106,17 @@ func (s *scene) startTeam() traffic.Target {
 	s.startStore()
 	s.kubectl("create", "secret", "generic", "team-backup",
 		"--from-env-file="+filepath.Join(s.createBackupSecret(), "backup.env"))
+	trust := s.createCertificate("team-tls")
 	s.apply(object)
 	s.chromaCommand(fine, "token", "create", team, "admin")
 	s.waitReady(team, "1.5.9")
 	s.waitGateway(team)
 	address := read[corev1.Service](s, kindService, chroma.ServiceName(team)).Spec.ClusterIP
 	target := traffic.Target{
-		URL: "http://" + net.JoinHostPort(address, strconv.Itoa(workload.Port)), Tokens: map[string]string{},
-		Transport: func() *http.Transport { return &http.Transport{DialContext: s.node.DialContext} }, // With keep-alive.
+		URL: "https://" + net.JoinHostPort(address, strconv.Itoa(workload.Port)), Tokens: map[string]string{},
+		Transport: func() *http.Transport { // With keep-alive.
+			return &http.Transport{DialContext: s.node.DialContext, TLSClientConfig: trust}
+		},
 	}
 	for _, tenant := range traffic.Tenants() {
 		s.chromaCommand(fine, "token", "create", team, tenant, "--tenant="+tenant, "--database="+traffic.Database,
