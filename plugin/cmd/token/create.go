@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 	corev1 "k8s.io/api/core/v1"
@@ -248,7 +249,10 @@ func (k keyring) obstacle(ctx context.Context) string {
 	}
 	for _, kind := range []finding.ConditionType{finding.UpgradeBlocked, finding.ServerReady} {
 		condition := live.ConditionOf(now, string(kind))
-		if condition.Reason != "" && finding.Lookup(finding.Reason(condition.Reason)).Level == finding.Problem {
+		reason := finding.Reason(condition.Reason)
+		// The status can still miss the Secret that this command has just created.
+		lacksOther := reason == finding.AccessNeedsSecrets && !strings.Contains(condition.Message, "Secret "+k.access.Tokens+" ")
+		if lacksOther || reason != "" && finding.Lookup(reason).Level == finding.Problem {
 			return ". " + condition.Reason + ": " + condition.Message
 		}
 	}

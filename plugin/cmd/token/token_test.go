@@ -569,7 +569,16 @@ func TestList(t *testing.T) {
 }
 
 func TestCreateNamesWhatBlocksTheServer(t *testing.T) {
-	blocked := map[string]any{"type": "UpgradeBlocked", "status": "True", "reason": "ImageNotAllowed", "message": "Why."}
-	s := serve(t, "tokens", without("Pod", "demo-1"), setField("Chroma", "demo", []any{blocked}, "status", "conditions"))
-	expect(t, run(t, s, "create app --timeout=2s"), exit.TimedOut, "ImageNotAllowed: Why.")
+	const waiting = "waiting for a ready server that uses Secret demo-tokens"
+	for name, tc := range map[string]struct{ kind, status, reason, message, want string }{
+		"Problem":       {"UpgradeBlocked", "True", "ImageNotAllowed", "Why.", ". ImageNotAllowed: Why."},
+		"NoCertificate": {"ServerReady", "False", "AccessNeedsSecrets", "Secret tls does not exist.", ". AccessNeedsSecrets: Secret tls does not exist."},
+		"NewSecret":     {"ServerReady", "False", "AccessNeedsSecrets", "Secret demo-tokens does not exist.", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			condition := map[string]any{"type": tc.kind, "status": tc.status, "reason": tc.reason, "message": tc.message}
+			s := serve(t, "tokens", without("Pod", "demo-1"), setField("Chroma", "demo", []any{condition}, "status", "conditions"))
+			expect(t, run(t, s, "create app --timeout=2s"), exit.TimedOut, waiting+tc.want+"\n")
+		})
+	}
 }
