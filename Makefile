@@ -188,14 +188,11 @@ bench: ## Run the benchmarks. RUN=BenchmarkAdd runs one, and BENCHTIME=1m measur
 	  $(if $(RUN),$$(grep -rlE '^func $(RUN)' --include='*_test.go' . | xargs -n1 dirname | sort -u),./...)
 
 # By default, Go shortens each new input for up to a minute. A target with long inputs would do nothing else.
-# Before 1.27, Go can take the end of FUZZTIME for a failure (go.dev/issue/75804). Only that is tried again.
 .PHONY: fuzz
 fuzz: ## Fuzz each parser for FUZZTIME (10s), and print an input that fails.
-	@mkdir -p '$(CACHE)'
 	@grep -rE '^func Fuzz' --include='*_test.go' . | sed -E 's/^(.*)\/[^/]*:func (Fuzz[A-Za-z0-9_]*).*/\1 \2/' | while read -r folder target; do \
 	  echo "$$folder $$target"; \
-	  fuzz() { $(TEST) -run '^$$' -fuzz "^$$target$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 10x "$$folder" </dev/null | tee '$(CACHE)/fuzz.log'; }; \
-	  fuzz || { grep -qx '    context deadline exceeded' '$(CACHE)/fuzz.log' && fuzz; } || \
+	  $(TEST) -run '^$$' -fuzz "^$$target$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 10x "$$folder" </dev/null || \
 	    { git ls-files -z --others "$$folder/testdata/fuzz/$$target" | xargs -0 cat; exit 1; }; \
 	done
 
@@ -351,11 +348,13 @@ applications-test: $(CACHE)/applications/requirements.txt $(OLD_CHROMAS) $(RESTI
 	go build -tags everycollection -o $(BIN)/agent ./agent
 	AGENT=$(BIN)/agent PYTHON=$(CACHE)/applications/bin/python OLD_PYTHONS=$(CACHE)/old $(TEST) -tags tools -count=1 -v -timeout 60m $(if $(RUN),-run '$(RUN)') ./test/applications
 
+# Old versions of Chroma need NumPy 1, and so an old Python.
 $(CACHE)/old/%/bin/chroma:
-	python3 -m venv --clear $(CACHE)/old/$*
+	rm -rf $(CACHE)/old/$*
+	$$(command -v micromamba || echo conda) create --quiet --yes --prefix $(CACHE)/old/$* --override-channels --channel conda-forge python=3.11 pip
 	$(CACHE)/old/$*/bin/pip install --quiet --no-compile chromadb==$* 'numpy<2'
 
-$(CACHE)/applications/requirements.txt: test/applications/requirements.txt
+$(CACHE)/applications/requirements.txt: test/applications/requirements.txt .python-version
 	python3 -m venv --clear $(@D)
 	$(@D)/bin/pip install --quiet --no-deps --requirement $<
 	cp $< $@

@@ -4,9 +4,9 @@
 
 # PLATFORMS of the plugin.
 PLATFORMS ?= linux_amd64 linux_arm64 darwin_amd64 darwin_arm64 windows_amd64 windows_arm64
-# Tools of a release. cosign v2.6.6 needs Go 1.27.
+# Tools of a release.
 CYCLONEDX := github.com/CycloneDX/cyclonedx-gomod/cmd/cyclonedx-gomod@v1.10.0
-COSIGN := github.com/sigstore/cosign/v2/cmd/cosign@v2.6.5
+COSIGN := github.com/sigstore/cosign/v2/cmd/cosign@v2.6.6
 GOVULNCHECK := golang.org/x/vuln/cmd/govulncheck@v1.11.0
 GH := gh
 

@@ -4,7 +4,7 @@ on:
   pull_request:
   workflow_call: # A release runs them first.
 permissions: {contents: read}
-# The jobs use the newest patch of Go. With go-version-file, they would get 1.26.0 and its known vulnerabilities.
+# The jobs use the newest patch of Go. With go-version-file, they would get 1.27.0 and its known vulnerabilities.
 jobs:
   lanes:
     runs-on: ubuntu-24.04
@@ -18,7 +18,7 @@ jobs:
     - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       with: {fetch-depth: 0, persist-credentials: false}
     - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
-      with: {go-version: '1.26', check-latest: true}
+      with: {go-version: '1.27', check-latest: true}
     # As root, so that the tests can mount disks and start a node.
     - run: sudo env "PATH=$PATH" .ci/run ${{ matrix.lane }}
 
@@ -30,7 +30,7 @@ jobs:
     - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       with: {persist-credentials: false}
     - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
-      with: {go-version: '1.26', check-latest: true}
+      with: {go-version: '1.27', check-latest: true}
     - run: make up-test
 
   vulnerabilities:
@@ -39,5 +39,5 @@ jobs:
     - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       with: {persist-credentials: false}
     - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
-      with: {go-version: '1.26', check-latest: true}
+      with: {go-version: '1.27', check-latest: true}
     - run: make vulnerabilities

@@ -25,7 +25,7 @@ jobs:
       with: {fetch-depth: 0, persist-credentials: false}
     # Without a cache, which a pull request could have changed.
     - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
-      with: {go-version: '1.26', check-latest: true, cache: false}
+      with: {go-version: '1.27', check-latest: true, cache: false}
     - run: make vulnerabilities
     - run: make release
     # Each tool runs before anything is published. The signature and the draft also try the identity and the token of this job.
@@ -47,5 +47,5 @@ jobs:
     - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       with: {persist-credentials: false}
     - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
-      with: {go-version: '1.26', check-latest: true, cache: false}
+      with: {go-version: '1.27', check-latest: true, cache: false}
     - run: make pull

@@ -38,7 +38,7 @@ jobs:
     - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       with: {fetch-depth: 0, persist-credentials: false}
     - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
-      with: {go-version: '1.26', check-latest: true}
+      with: {go-version: '1.27', check-latest: true}
     - run: sudo env "PATH=$PATH" "NIGHT=$GITHUB_RUN_NUMBER" .ci/run make ${{ matrix.target }}
 
   # Vald's official images and its chart, instead of the stand-in.
@@ -51,7 +51,7 @@ jobs:
     - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       with: {repository: vdaas/vald, ref: v1.8.0, path: .cache/original, persist-credentials: false}
     - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
-      with: {go-version: '1.26', check-latest: true}
+      with: {go-version: '1.27', check-latest: true}
     - run: sudo env "PATH=$PATH" "NIGHT=$GITHUB_RUN_NUMBER" .ci/run make e2e RUN=TestVald E2E_VALD_IMAGES=docker.io E2E_VALD_CHECKOUT=.cache/original
 
   # The real Argo CD and Flux.
@@ -62,7 +62,7 @@ jobs:
     - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       with: {persist-credentials: false}
     - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
-      with: {go-version: '1.26', check-latest: true}
+      with: {go-version: '1.27', check-latest: true}
     - env: {TAG: v3.4.7}
       run: |
         mkdir "$RUNNER_TEMP/argocd" && cd "$RUNNER_TEMP/argocd"
@@ -83,7 +83,7 @@ jobs:
     - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       with: {persist-credentials: false}
     - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
-      with: {go-version: '1.26', check-latest: true}
+      with: {go-version: '1.27', check-latest: true}
     - id: machine
       run: |
         if ! grep -qw avx512f /proc/cpuinfo; then
@@ -111,7 +111,7 @@ jobs:
     - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       with: {persist-credentials: false}
     - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
-      with: {go-version: '1.26', check-latest: true}
+      with: {go-version: '1.27', check-latest: true}
     - run: make distributed-images
 
   # The newest release of each product against our tables. The log ends with the rows that the tables lack.
@@ -126,7 +126,7 @@ jobs:
     - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       with: {fetch-depth: 0, persist-credentials: false}
     - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
-      with: {go-version: '1.26', check-latest: true}
+      with: {go-version: '1.27', check-latest: true}
     - shell: bash
       env:
         REPOSITORY: ${{ matrix.repository }}
@@ -161,5 +161,5 @@ jobs:
         path: .cache/original
         persist-credentials: false
     - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
-      with: {go-version: '1.26', check-latest: true}
+      with: {go-version: '1.27', check-latest: true}
     - run: make ${{ matrix.target }}

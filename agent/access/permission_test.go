@@ -30,7 +30,7 @@ func FuzzPermit(f *testing.F) {
 		if err != nil || !canonical(parsed.EscapedPath()) {
 			return
 		}
-		client := token.Client{Scope: token.Scope{Tenant: "t"}, ReadOnly: readOnly}
+		client := token.Client{Tenant: "t", ReadOnly: readOnly}
 		prefix := "/api/v2/tenants/t/"
 		if oneDatabase {
 			client.Database, prefix = "d", database+"/"

@@ -88,7 +88,7 @@ func (f frontend) Description() (intake.Description, error) {
 func ask[T any](f frontend, relative string) (answer T, _ error) {
 	write := f.write
 	get := &exchange{request: write.request.Clone(write.request.Context()), effect: access.Reads, arrived: write.arrived}
-	get.request.Method, get.request.URL = http.MethodGet, write.request.URL.JoinPath(relative)
+	get.request.Method, get.request.URL = http.MethodGet, write.request.URL.JoinPath(relative) //nolint:gosec // The callers escape the ID.
 	get.request.Header.Del("Accept-Encoding")
 	response, err := f.holder.deliver(get)
 	if write.held += get.held; err != nil {

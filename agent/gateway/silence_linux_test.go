@@ -167,7 +167,7 @@ type network struct {
 
 func newNetwork(t *testing.T) *network {
 	t.Helper()
-	n := &network{started: started{t: t}, stopped: make(chan struct{}, mostToServer), resume: make(chan struct{})}
+	n := &network{t: t, stopped: make(chan struct{}, mostToServer), resume: make(chan struct{})}
 	n.run("ip link set lo up")
 	n.route(oldIP)
 	n.serve(oldIP, &n.oldWrites)

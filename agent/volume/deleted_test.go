@@ -55,7 +55,7 @@ type notes struct {
 
 func startNotes(t *testing.T, version string) *notes {
 	t.Helper()
-	n := &notes{nightly: nightly{t: t, folder: t.TempDir()}}
+	n := &notes{t: t, folder: t.TempDir()}
 	n.serve(version, n.folder)
 	must(t, keeper.Keep(t.Context(), n.folder))
 	for _, name := range []string{"notes", "other"} {

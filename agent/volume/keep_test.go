@@ -15,7 +15,6 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
-	"github.com/function-chroma/function-chroma/internal/versions"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
@@ -27,7 +26,7 @@ func options() prepare.Options {
 	if err != nil {
 		panic(err)
 	}
-	return prepare.Options{Request: versions.Request{Wanted: wanted}, KeepLog: true, Host: state.Host{Boot: "a", PVC: "1"}}
+	return prepare.Options{Wanted: wanted, KeepLog: true, Host: state.Host{Boot: "a", PVC: "1"}}
 }
 
 // smallVolume has 32 MB. The returned function fills most of it.

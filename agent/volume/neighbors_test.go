@@ -30,7 +30,7 @@ func TestCollectionWithoutNeighborsIsRepaired(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			onlyCurrent(t, tc.version)
-			n, ctx := &notes{nightly: nightly{t: t, folder: t.TempDir()}}, t.Context()
+			n, ctx := &notes{t: t, folder: t.TempDir()}, t.Context()
 			n.serve(tc.version, n.folder)
 			must(t, keeper.Keep(ctx, n.folder))
 			tc.collection.Name = "notes"

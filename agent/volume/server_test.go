@@ -28,7 +28,6 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
 	"github.com/function-chroma/function-chroma/internal/report"
-	"github.com/function-chroma/function-chroma/internal/versions"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
@@ -491,7 +490,7 @@ func TestPrepare(t *testing.T) {
 	must(t, err)
 	prepareWith := func(keepLog bool, host state.Host) v1alpha1.VolumeStatus {
 		t.Helper()
-		status, err := prepare.Run(t.Context(), folder, prepare.Options{Request: versions.Request{Wanted: wanted}, KeepLog: keepLog, Host: host})
+		status, err := prepare.Run(t.Context(), folder, prepare.Options{Wanted: wanted, KeepLog: keepLog, Host: host})
 		must(t, err)
 		return status
 	}

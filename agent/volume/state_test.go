@@ -17,7 +17,7 @@ func TestLastBackupIsOfThisVolume(t *testing.T) {
 	}{"Restart": {"1", began}, "Clone": {"2", time.Time{}}} {
 		t.Run(name, func(t *testing.T) {
 			folder := t.TempDir()
-			if err := state.Write(folder, state.State{Start: state.Start{Host: state.Host{PVC: "1"}}}); err != nil {
+			if err := state.Write(folder, state.State{Host: state.Host{PVC: "1"}}); err != nil {
 				t.Fatal(err)
 			}
 			if err := keeper.BackedUp(folder, began); err != nil {

@@ -1482,17 +1482,17 @@ spec:
                           properties:
                             effect:
                               description: |-
-                                Effect indicates the taint effect to match. Empty means match all taint effects.
+                                effect indicates the taint effect to match. Empty means match all taint effects.
                                 When specified, allowed values are NoSchedule, PreferNoSchedule and NoExecute.
                               type: string
                             key:
                               description: |-
-                                Key is the taint key that the toleration applies to. Empty means match all taint keys.
+                                key is the taint key that the toleration applies to. Empty means match all taint keys.
                                 If the key is empty, operator must be Exists; this combination means to match all values and all keys.
                               type: string
                             operator:
                               description: |-
-                                Operator represents a key's relationship to the value.
+                                operator represents a key's relationship to the value.
                                 Valid operators are Exists, Equal, Lt, and Gt. Defaults to Equal.
                                 Exists is equivalent to wildcard for value, so that a pod can
                                 tolerate all taints of a particular category.
@@ -1500,7 +1500,7 @@ spec:
                               type: string
                             tolerationSeconds:
                               description: |-
-                                TolerationSeconds represents the period of time the toleration (which must be
+                                tolerationSeconds represents the period of time the toleration (which must be
                                 of effect NoExecute, otherwise this field is ignored) tolerates the taint. By default,
                                 it is not set, which means tolerate the taint forever (do not evict). Zero and
                                 negative values will be treated as 0 (evict immediately) by the system.
@@ -1508,7 +1508,7 @@ spec:
                               type: integer
                             value:
                               description: |-
-                                Value is the taint value the toleration matches to.
+                                value is the taint value the toleration matches to.
                                 If the operator is Exists, the value should be empty, otherwise just a regular string.
                               type: string
                           type: object
@@ -2028,17 +2028,17 @@ spec:
                           properties:
                             effect:
                               description: |-
-                                Effect indicates the taint effect to match. Empty means match all taint effects.
+                                effect indicates the taint effect to match. Empty means match all taint effects.
                                 When specified, allowed values are NoSchedule, PreferNoSchedule and NoExecute.
                               type: string
                             key:
                               description: |-
-                                Key is the taint key that the toleration applies to. Empty means match all taint keys.
+                                key is the taint key that the toleration applies to. Empty means match all taint keys.
                                 If the key is empty, operator must be Exists; this combination means to match all values and all keys.
                               type: string
                             operator:
                               description: |-
-                                Operator represents a key's relationship to the value.
+                                operator represents a key's relationship to the value.
                                 Valid operators are Exists, Equal, Lt, and Gt. Defaults to Equal.
                                 Exists is equivalent to wildcard for value, so that a pod can
                                 tolerate all taints of a particular category.
@@ -2046,7 +2046,7 @@ spec:
                               type: string
                             tolerationSeconds:
                               description: |-
-                                TolerationSeconds represents the period of time the toleration (which must be
+                                tolerationSeconds represents the period of time the toleration (which must be
                                 of effect NoExecute, otherwise this field is ignored) tolerates the taint. By default,
                                 it is not set, which means tolerate the taint forever (do not evict). Zero and
                                 negative values will be treated as 0 (evict immediately) by the system.
@@ -2054,7 +2054,7 @@ spec:
                               type: integer
                             value:
                               description: |-
-                                Value is the taint value the toleration matches to.
+                                value is the taint value the toleration matches to.
                                 If the operator is Exists, the value should be empty, otherwise just a regular string.
                               type: string
                           type: object
@@ -2592,17 +2592,17 @@ spec:
                           properties:
                             effect:
                               description: |-
-                                Effect indicates the taint effect to match. Empty means match all taint effects.
+                                effect indicates the taint effect to match. Empty means match all taint effects.
                                 When specified, allowed values are NoSchedule, PreferNoSchedule and NoExecute.
                               type: string
                             key:
                               description: |-
-                                Key is the taint key that the toleration applies to. Empty means match all taint keys.
+                                key is the taint key that the toleration applies to. Empty means match all taint keys.
                                 If the key is empty, operator must be Exists; this combination means to match all values and all keys.
                               type: string
                             operator:
                               description: |-
-                                Operator represents a key's relationship to the value.
+                                operator represents a key's relationship to the value.
                                 Valid operators are Exists, Equal, Lt, and Gt. Defaults to Equal.
                                 Exists is equivalent to wildcard for value, so that a pod can
                                 tolerate all taints of a particular category.
@@ -2610,7 +2610,7 @@ spec:
                               type: string
                             tolerationSeconds:
                               description: |-
-                                TolerationSeconds represents the period of time the toleration (which must be
+                                tolerationSeconds represents the period of time the toleration (which must be
                                 of effect NoExecute, otherwise this field is ignored) tolerates the taint. By default,
                                 it is not set, which means tolerate the taint forever (do not evict). Zero and
                                 negative values will be treated as 0 (evict immediately) by the system.
@@ -2618,7 +2618,7 @@ spec:
                               type: integer
                             value:
                               description: |-
-                                Value is the taint value the toleration matches to.
+                                value is the taint value the toleration matches to.
                                 If the operator is Exists, the value should be empty, otherwise just a regular string.
                               type: string
                           type: object
@@ -3138,17 +3138,17 @@ spec:
                           properties:
                             effect:
                               description: |-
-                                Effect indicates the taint effect to match. Empty means match all taint effects.
+                                effect indicates the taint effect to match. Empty means match all taint effects.
                                 When specified, allowed values are NoSchedule, PreferNoSchedule and NoExecute.
                               type: string
                             key:
                               description: |-
-                                Key is the taint key that the toleration applies to. Empty means match all taint keys.
+                                key is the taint key that the toleration applies to. Empty means match all taint keys.
                                 If the key is empty, operator must be Exists; this combination means to match all values and all keys.
                               type: string
                             operator:
                               description: |-
-                                Operator represents a key's relationship to the value.
+                                operator represents a key's relationship to the value.
                                 Valid operators are Exists, Equal, Lt, and Gt. Defaults to Equal.
                                 Exists is equivalent to wildcard for value, so that a pod can
                                 tolerate all taints of a particular category.
@@ -3156,7 +3156,7 @@ spec:
                               type: string
                             tolerationSeconds:
                               description: |-
-                                TolerationSeconds represents the period of time the toleration (which must be
+                                tolerationSeconds represents the period of time the toleration (which must be
                                 of effect NoExecute, otherwise this field is ignored) tolerates the taint. By default,
                                 it is not set, which means tolerate the taint forever (do not evict). Zero and
                                 negative values will be treated as 0 (evict immediately) by the system.
@@ -3164,7 +3164,7 @@ spec:
                               type: integer
                             value:
                               description: |-
-                                Value is the taint value the toleration matches to.
+                                value is the taint value the toleration matches to.
                                 If the operator is Exists, the value should be empty, otherwise just a regular string.
                               type: string
                           type: object
@@ -3699,17 +3699,17 @@ spec:
                           properties:
                             effect:
                               description: |-
-                                Effect indicates the taint effect to match. Empty means match all taint effects.
+                                effect indicates the taint effect to match. Empty means match all taint effects.
                                 When specified, allowed values are NoSchedule, PreferNoSchedule and NoExecute.
                               type: string
                             key:
                               description: |-
-                                Key is the taint key that the toleration applies to. Empty means match all taint keys.
+                                key is the taint key that the toleration applies to. Empty means match all taint keys.
                                 If the key is empty, operator must be Exists; this combination means to match all values and all keys.
                               type: string
                             operator:
                               description: |-
-                                Operator represents a key's relationship to the value.
+                                operator represents a key's relationship to the value.
                                 Valid operators are Exists, Equal, Lt, and Gt. Defaults to Equal.
                                 Exists is equivalent to wildcard for value, so that a pod can
                                 tolerate all taints of a particular category.
@@ -3717,7 +3717,7 @@ spec:
                               type: string
                             tolerationSeconds:
                               description: |-
-                                TolerationSeconds represents the period of time the toleration (which must be
+                                tolerationSeconds represents the period of time the toleration (which must be
                                 of effect NoExecute, otherwise this field is ignored) tolerates the taint. By default,
                                 it is not set, which means tolerate the taint forever (do not evict). Zero and
                                 negative values will be treated as 0 (evict immediately) by the system.
@@ -3725,7 +3725,7 @@ spec:
                               type: integer
                             value:
                               description: |-
-                                Value is the taint value the toleration matches to.
+                                value is the taint value the toleration matches to.
                                 If the operator is Exists, the value should be empty, otherwise just a regular string.
                               type: string
                           type: object
@@ -4418,17 +4418,17 @@ spec:
                           properties:
                             effect:
                               description: |-
-                                Effect indicates the taint effect to match. Empty means match all taint effects.
+                                effect indicates the taint effect to match. Empty means match all taint effects.
                                 When specified, allowed values are NoSchedule, PreferNoSchedule and NoExecute.
                               type: string
                             key:
                               description: |-
-                                Key is the taint key that the toleration applies to. Empty means match all taint keys.
+                                key is the taint key that the toleration applies to. Empty means match all taint keys.
                                 If the key is empty, operator must be Exists; this combination means to match all values and all keys.
                               type: string
                             operator:
                               description: |-
-                                Operator represents a key's relationship to the value.
+                                operator represents a key's relationship to the value.
                                 Valid operators are Exists, Equal, Lt, and Gt. Defaults to Equal.
                                 Exists is equivalent to wildcard for value, so that a pod can
                                 tolerate all taints of a particular category.
@@ -4436,7 +4436,7 @@ spec:
                               type: string
                             tolerationSeconds:
                               description: |-
-                                TolerationSeconds represents the period of time the toleration (which must be
+                                tolerationSeconds represents the period of time the toleration (which must be
                                 of effect NoExecute, otherwise this field is ignored) tolerates the taint. By default,
                                 it is not set, which means tolerate the taint forever (do not evict). Zero and
                                 negative values will be treated as 0 (evict immediately) by the system.
@@ -4444,7 +4444,7 @@ spec:
                               type: integer
                             value:
                               description: |-
-                                Value is the taint value the toleration matches to.
+                                value is the taint value the toleration matches to.
                                 If the operator is Exists, the value should be empty, otherwise just a regular string.
                               type: string
                           type: object
@@ -4965,17 +4965,17 @@ spec:
                           properties:
                             effect:
                               description: |-
-                                Effect indicates the taint effect to match. Empty means match all taint effects.
+                                effect indicates the taint effect to match. Empty means match all taint effects.
                                 When specified, allowed values are NoSchedule, PreferNoSchedule and NoExecute.
                               type: string
                             key:
                               description: |-
-                                Key is the taint key that the toleration applies to. Empty means match all taint keys.
+                                key is the taint key that the toleration applies to. Empty means match all taint keys.
                                 If the key is empty, operator must be Exists; this combination means to match all values and all keys.
                               type: string
                             operator:
                               description: |-
-                                Operator represents a key's relationship to the value.
+                                operator represents a key's relationship to the value.
                                 Valid operators are Exists, Equal, Lt, and Gt. Defaults to Equal.
                                 Exists is equivalent to wildcard for value, so that a pod can
                                 tolerate all taints of a particular category.
@@ -4983,7 +4983,7 @@ spec:
                               type: string
                             tolerationSeconds:
                               description: |-
-                                TolerationSeconds represents the period of time the toleration (which must be
+                                tolerationSeconds represents the period of time the toleration (which must be
                                 of effect NoExecute, otherwise this field is ignored) tolerates the taint. By default,
                                 it is not set, which means tolerate the taint forever (do not evict). Zero and
                                 negative values will be treated as 0 (evict immediately) by the system.
@@ -4991,7 +4991,7 @@ spec:
                               type: integer
                             value:
                               description: |-
-                                Value is the taint value the toleration matches to.
+                                value is the taint value the toleration matches to.
                                 If the operator is Exists, the value should be empty, otherwise just a regular string.
                               type: string
                           type: object
@@ -5527,17 +5527,17 @@ spec:
                           properties:
                             effect:
                               description: |-
-                                Effect indicates the taint effect to match. Empty means match all taint effects.
+                                effect indicates the taint effect to match. Empty means match all taint effects.
                                 When specified, allowed values are NoSchedule, PreferNoSchedule and NoExecute.
                               type: string
                             key:
                               description: |-
-                                Key is the taint key that the toleration applies to. Empty means match all taint keys.
+                                key is the taint key that the toleration applies to. Empty means match all taint keys.
                                 If the key is empty, operator must be Exists; this combination means to match all values and all keys.
                               type: string
                             operator:
                               description: |-
-                                Operator represents a key's relationship to the value.
+                                operator represents a key's relationship to the value.
                                 Valid operators are Exists, Equal, Lt, and Gt. Defaults to Equal.
                                 Exists is equivalent to wildcard for value, so that a pod can
                                 tolerate all taints of a particular category.
@@ -5545,7 +5545,7 @@ spec:
                               type: string
                             tolerationSeconds:
                               description: |-
-                                TolerationSeconds represents the period of time the toleration (which must be
+                                tolerationSeconds represents the period of time the toleration (which must be
                                 of effect NoExecute, otherwise this field is ignored) tolerates the taint. By default,
                                 it is not set, which means tolerate the taint forever (do not evict). Zero and
                                 negative values will be treated as 0 (evict immediately) by the system.
@@ -5553,7 +5553,7 @@ spec:
                               type: integer
                             value:
                               description: |-
-                                Value is the taint value the toleration matches to.
+                                value is the taint value the toleration matches to.
                                 If the operator is Exists, the value should be empty, otherwise just a regular string.
                               type: string
                           type: object
@@ -6334,17 +6334,17 @@ spec:
                   properties:
                     effect:
                       description: |-
-                        Effect indicates the taint effect to match. Empty means match all taint effects.
+                        effect indicates the taint effect to match. Empty means match all taint effects.
                         When specified, allowed values are NoSchedule, PreferNoSchedule and NoExecute.
                       type: string
                     key:
                       description: |-
-                        Key is the taint key that the toleration applies to. Empty means match all taint keys.
+                        key is the taint key that the toleration applies to. Empty means match all taint keys.
                         If the key is empty, operator must be Exists; this combination means to match all values and all keys.
                       type: string
                     operator:
                       description: |-
-                        Operator represents a key's relationship to the value.
+                        operator represents a key's relationship to the value.
                         Valid operators are Exists, Equal, Lt, and Gt. Defaults to Equal.
                         Exists is equivalent to wildcard for value, so that a pod can
                         tolerate all taints of a particular category.
@@ -6352,7 +6352,7 @@ spec:
                       type: string
                     tolerationSeconds:
                       description: |-
-                        TolerationSeconds represents the period of time the toleration (which must be
+                        tolerationSeconds represents the period of time the toleration (which must be
                         of effect NoExecute, otherwise this field is ignored) tolerates the taint. By default,
                         it is not set, which means tolerate the taint forever (do not evict). Zero and
                         negative values will be treated as 0 (evict immediately) by the system.
@@ -6360,7 +6360,7 @@ spec:
                       type: integer
                     value:
                       description: |-
-                        Value is the taint value the toleration matches to.
+                        value is the taint value the toleration matches to.
                         If the operator is Exists, the value should be empty, otherwise just a regular string.
                       type: string
                   type: object

@@ -7,8 +7,7 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/xcrd"
 	xpv1 "github.com/crossplane/crossplane/apis/v2/apiextensions/v1"
 	xpcore "github.com/crossplane/crossplane/apis/v2/core/v2"
-	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
-	"k8s.io/utils/ptr"
+	extv1 "k8s.io/apiextensions-api/pkg/apis/apiextensions/v1"
 	"sigs.k8s.io/yaml"
 
 	"github.com/function-chroma/function-chroma/apis"
@@ -65,8 +64,8 @@ func Derive(kind Kind, definition []byte) (*extv1.CustomResourceDefinition, erro
 		return nil, fmt.Errorf("cannot parse the definition of %s: %w", kind, err)
 	}
 	// The API server sets these two when the definition is installed.
-	xrd.Spec.DefaultCompositionUpdatePolicy = ptr.To(xpcore.UpdateAutomatic)
-	xrd.Spec.DefaultCompositeDeletePolicy = ptr.To(xpcore.CompositeDeleteBackground)
+	xrd.Spec.DefaultCompositionUpdatePolicy = new(xpcore.UpdateAutomatic)
+	xrd.Spec.DefaultCompositeDeletePolicy = new(xpcore.CompositeDeleteBackground)
 
 	derive := xcrd.ForCompositeResource
 	if kind == KindChromaClaim {

@@ -5,8 +5,9 @@ import (
 
 	xpv1 "github.com/crossplane/crossplane/apis/v2/apiextensions/v1"
 	"github.com/google/go-cmp/cmp"
+	extv1 "k8s.io/apiextensions-api/pkg/apis/apiextensions/v1"
 	"k8s.io/apiextensions-apiserver/pkg/apis/apiextensions"
-	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	conversion "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/validation"
 	"sigs.k8s.io/yaml"
 
@@ -66,7 +67,7 @@ func TestCustomResourceDefinition(t *testing.T) {
 			extv1.SetDefaults_CustomResourceDefinition(crd)
 			crd.OwnerReferences = nil // The definition has no UID outside a cluster.
 			internal := &apiextensions.CustomResourceDefinition{}
-			if err := extv1.Convert_v1_CustomResourceDefinition_To_apiextensions_CustomResourceDefinition(crd, internal, nil); err != nil {
+			if err := conversion.Convert_v1_CustomResourceDefinition_To_apiextensions_CustomResourceDefinition(crd, internal, nil); err != nil {
 				t.Fatal(err)
 			}
 			internal.Status.StoredVersions = []string{crd.Spec.Versions[0].Name}
@@ -102,7 +103,7 @@ func TestCompositions(t *testing.T) {
 			want := xpv1.CompositionSpec{
 				CompositeTypeRef: xpv1.TypeReference{APIVersion: tc.apiVersion, Kind: tc.kind},
 				Mode:             xpv1.CompositionModePipeline,
-				Pipeline:         []xpv1.PipelineStep{{Step: tc.step, FunctionRef: xpv1.FunctionReference{Name: "function-chroma"}}},
+				Pipeline:         []xpv1.PipelineStep{{Step: tc.step, FunctionRef: &xpv1.FunctionReference{Name: "function-chroma"}}},
 			}
 			if diff := cmp.Diff(want, composition.Spec); diff != "" {
 				t.Errorf("\n%s\nComposition: -want, +got:\n%s", tc.reason, diff)

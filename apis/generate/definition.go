@@ -8,8 +8,7 @@ import (
 
 	xpv1 "github.com/crossplane/crossplane/apis/v2/apiextensions/v1"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/apiextensions/v2"
-	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	extv1 "k8s.io/apiextensions-api/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/yaml"
 )
@@ -28,8 +27,8 @@ func namespacedDefinition(definition *extv1.CustomResourceDefinition) ([]byte, e
 		return nil, err
 	}
 	xrd := &xpv2.CompositeResourceDefinition{
-		TypeMeta:   metav1.TypeMeta{APIVersion: xpv2.SchemeGroupVersion.String(), Kind: xpv2.CompositeResourceDefinitionKind},
-		ObjectMeta: metav1.ObjectMeta{Name: definition.Name},
+		APIVersion: xpv2.SchemeGroupVersion.String(), Kind: xpv2.CompositeResourceDefinitionKind,
+		Name: definition.Name,
 		Spec: xpv2.CompositeResourceDefinitionSpec{
 			Group: definition.Spec.Group,
 			Names: definition.Spec.Names,
@@ -56,8 +55,8 @@ func claimDefinition(definition *extv1.CustomResourceDefinition) ([]byte, error)
 	names := definition.Spec.Names
 	scope := xpv1.CompositeResourceScopeLegacyCluster
 	xrd := &xpv1.CompositeResourceDefinition{
-		TypeMeta:   metav1.TypeMeta{APIVersion: xpv1.SchemeGroupVersion.String(), Kind: xpv1.CompositeResourceDefinitionKind},
-		ObjectMeta: metav1.ObjectMeta{Name: strings.ToLower(compositePrefix) + definition.Name},
+		APIVersion: xpv1.SchemeGroupVersion.String(), Kind: xpv1.CompositeResourceDefinitionKind,
+		Name: strings.ToLower(compositePrefix) + definition.Name,
 		Spec: xpv1.CompositeResourceDefinitionSpec{
 			Group: definition.Spec.Group,
 			Names: extv1.CustomResourceDefinitionNames{
@@ -112,8 +111,8 @@ func composition(kind Kind, definition *extv1.CustomResourceDefinition, composit
 		plural = strings.ToLower(compositePrefix) + plural
 	}
 	object := &xpv1.Composition{
-		TypeMeta:   metav1.TypeMeta{APIVersion: xpv1.SchemeGroupVersion.String(), Kind: xpv1.CompositionKind},
-		ObjectMeta: metav1.ObjectMeta{Name: plural + "." + definition.Spec.Group},
+		APIVersion: xpv1.SchemeGroupVersion.String(), Kind: xpv1.CompositionKind,
+		Name: plural + "." + definition.Spec.Group,
 		Spec: xpv1.CompositionSpec{
 			CompositeTypeRef: xpv1.TypeReference{
 				APIVersion: definition.Spec.Group + "/" + definition.Spec.Versions[0].Name,
@@ -122,7 +121,7 @@ func composition(kind Kind, definition *extv1.CustomResourceDefinition, composit
 			Mode: xpv1.CompositionModePipeline,
 			Pipeline: []xpv1.PipelineStep{{
 				Step:        kind.Step,
-				FunctionRef: xpv1.FunctionReference{Name: functionName},
+				FunctionRef: &xpv1.FunctionReference{Name: functionName},
 			}},
 		},
 	}

@@ -59,7 +59,7 @@ func (c Catalog) Draft(request Request, has Contents, now time.Time) Draft {
 	of := request.Of
 	_, continues := c.ToContinue(of, has.Lineage)
 	has.Interim = request.Unscheduled && continues
-	d := Draft{Backup: Backup{Contents: has, Of: of.Of(), UID: of.UID, Time: cmp.Or(has.Copied, now), hasCount: true}}
+	d := Draft{Contents: has, Of: of.Of(), UID: of.UID, Time: cmp.Or(has.Copied, now), hasCount: true}
 	ahead, isBehind := c.Ahead(of, request.Volume)
 	keepsOldData := isBehind && request.Volume.Lacks(c.GivenUp(request))
 	if isBehind && !keepsOldData {

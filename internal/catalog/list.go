@@ -78,8 +78,8 @@ func FromList(of string, list []v1alpha1.BackupStatus) Catalog {
 	for i := range list {
 		status := &list[i]
 		b := Backup{
-			Contents: Contents{Records: int(status.Records), Incomplete: status.IncompleteCollections()},
-			ID:       status.Snapshot, Of: of, UID: status.OwnerUID, Time: status.Time.Time,
+			Records: int(status.Records), Incomplete: status.IncompleteCollections(),
+			ID: status.Snapshot, Of: of, UID: status.OwnerUID, Time: status.Time.Time,
 			chain: cmp.Or(status.Continues, status.Snapshot), place: place{byClock: true},
 			hasCount:   status.Image != "", // A user's own snapshot has neither.
 			isDeclared: status.ConfirmedLoss != "", isMeantEmpty: status.ConfirmedLoss != "" && status.Records == 0,

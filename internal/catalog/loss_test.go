@@ -236,8 +236,8 @@ func TestLatestNamesSkippedEmptyBackup(t *testing.T) {
 
 func TestSamplesOutrankNumbersOfAgents(t *testing.T) {
 	samples := map[string]string{"a": ""}
-	before := Backup{Contents: Contents{Records: 10, Agents: map[string]int64{"a": 10}, Samples: samples}}
-	moved := Backup{Contents: Contents{Records: 9, Agents: map[string]int64{"a": 0, "b": 9}, Samples: samples}}
+	before := Backup{Records: 10, Agents: map[string]int64{"a": 10}, Samples: samples}
+	moved := Backup{Records: 9, Agents: map[string]int64{"a": 0, "b": 9}, Samples: samples}
 	if agent, _ := lostAgent(before, moved); agent != "" {
 		t.Errorf("want no loss after updates have moved the vectors, got one of %s", agent)
 	}

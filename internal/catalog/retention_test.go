@@ -76,7 +76,7 @@ func BenchmarkRetain(b *testing.B) {
 			for i := range count {
 				at := began.Add(time.Duration(i) * time.Hour)
 				one := Backup{
-					Contents: Contents{Records: 100, Copied: at}, Of: "apps/demo", UID: "u", Time: at,
+					Records: 100, Copied: at, Of: "apps/demo", UID: "u", Time: at,
 					place: place{order: at, after: at.Add(-time.Hour)}, recordedLosses: []string{noLoss},
 				}.snapshot()
 				one.ID = fmt.Sprintf("%016x", uint64(i+1)*0x9e3779b97f4a7c15)

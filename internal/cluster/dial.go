@@ -1,19 +1,22 @@
 package cluster
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"io"
 	"net"
 	"net/http"
+	"net/url"
 	"strconv"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/util/httpstream"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/portforward"
 	"k8s.io/client-go/transport/spdy"
+	"k8s.io/streaming/pkg/httpstream"
 
 	"github.com/function-chroma/function-chroma/internal/exit"
 )
@@ -51,9 +54,36 @@ func (c *Client) Dial(ctx context.Context, pod *unstructured.Unstructured, port 
 
 func (c *Client) dialer(pod *unstructured.Unstructured) (httpstream.Dialer, error) {
 	address, _, _ := rest.DefaultServerUrlFor(c.config) // New has accepted it.
-	address = address.JoinPath("api", "v1", "namespaces", pod.GetNamespace(), "pods", pod.GetName(), "portforward")
+	address = address.JoinPath("api", "v1", "namespaces", url.PathEscape(pod.GetNamespace()), "pods", url.PathEscape(pod.GetName()), "portforward")
 	transport, upgrader, err := spdy.RoundTripperFor(c.Config())
-	return spdy.NewDialer(upgrader, &http.Client{Transport: transport}, http.MethodPost, address), err
+	d := &statusDialer{transport: transport}
+	d.dialer = spdy.NewDialerForStreaming(upgrader, &http.Client{Transport: d}, http.MethodPost, address)
+	return d, err
+}
+
+// statusDialer dials once, and keeps the status of a refusal, such as Forbidden. The dialer of client-go keeps only the text.
+type statusDialer struct {
+	dialer    httpstream.Dialer
+	transport http.RoundTripper
+	refusal   *apierrors.StatusError
+}
+
+func (d *statusDialer) RoundTrip(request *http.Request) (*http.Response, error) {
+	response, err := d.transport.RoundTrip(request)
+	if err == nil && response.StatusCode >= http.StatusBadRequest {
+		var text []byte
+		text, d.refusal = readFailure(response)
+		response.Body = io.NopCloser(bytes.NewReader(text)) // The dialer closes the connection.
+	}
+	return response, err //nolint:wrapcheck // The dialer adds the context.
+}
+
+func (d *statusDialer) Dial(protocols ...string) (httpstream.Connection, string, error) {
+	connection, protocol, err := d.dialer.Dial(protocols...)
+	if d.refusal != nil {
+		err = d.refusal
+	}
+	return connection, protocol, err
 }
 
 func (c *Client) dial(pod *unstructured.Unstructured, port int) (net.Conn, error) {

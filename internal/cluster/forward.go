@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -25,11 +26,11 @@ func (c *Client) Forward(
 		return err
 	}
 	//nolint:reassign // The forwarder has only the handlers of the process, which log "Unhandled Error".
-	utilruntime.ErrorHandlers = []utilruntime.ErrorHandler{func(_ context.Context, err error, _ string, _ ...any) {
-		fmt.Fprintln(errOut, "note:", err)
+	utilruntime.ErrorHandlers = []utilruntime.ErrorHandler{func(_ context.Context, err error, what string, _ ...any) {
+		fmt.Fprintf(errOut, "note: %s: %v\n", strings.ToLower(what), err)
 	}}
 	ready, end := make(chan struct{}), make(chan error, 1)
-	forwarder, err := portforward.NewOnAddresses(dialer, []string{address}, []string{ports}, ctx.Done(), ready, out, errOut)
+	forwarder, err := portforward.NewOnAddressesForStreaming(dialer, []string{address}, []string{ports}, ctx.Done(), ready, out, errOut)
 	if err != nil {
 		return exit.With(exit.Usage, err)
 	}

@@ -3,6 +3,8 @@ package cluster_test
 import (
 	"bufio"
 	"context"
+	"errors"
+	"fmt"
 	"io"
 	"net"
 	"net/http"
@@ -12,7 +14,10 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/rest"
 
 	"github.com/function-chroma/function-chroma/internal/cluster"
@@ -46,6 +51,38 @@ func TestConnectSendsOnlyTheTokenOfThePod(t *testing.T) {
 	}
 	if diff := cmp.Diff([]string{"/api/version", "of-chroma", ""}, got); diff != "" || err != nil {
 		t.Errorf("%v: -want, +got:\n%s", err, diff)
+	}
+}
+
+func TestDialKeepsTheStatusOfARefusal(t *testing.T) {
+	for name, tc := range map[string]struct {
+		answer func(http.ResponseWriter)
+		reason metav1.StatusReason
+		text   string
+	}{
+		"APIServer": {
+			func(w http.ResponseWriter) {
+				fakeapi.Fail(w, apierrors.NewForbidden(schema.GroupResource{Resource: "pods"}, "demo-1", errors.New("no role")))
+			},
+			metav1.StatusReasonForbidden, `cannot forward a port: pods "demo-1" is forbidden: no role`,
+		},
+		"Proxy": {
+			func(w http.ResponseWriter) { http.Error(w, "no upgrades", http.StatusForbidden) },
+			metav1.StatusReasonUnknown, "cannot forward a port: unable to upgrade connection: no upgrades",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { tc.answer(w) }))
+			defer api.Close()
+			client, err := cluster.New(&rest.Config{Host: api.URL, Timeout: time.Minute})
+			if err != nil {
+				t.Fatal(err)
+			}
+			_, err = client.Dial(t.Context(), &unstructured.Unstructured{}, 8000)
+			if diff := cmp.Diff([]any{tc.reason, tc.text}, []any{apierrors.ReasonForError(err), fmt.Sprint(err)}); diff != "" {
+				t.Errorf("-want, +got:\n%s", diff)
+			}
+		})
 	}
 }
 

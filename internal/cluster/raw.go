@@ -53,13 +53,22 @@ func (c *Client) send(ctx context.Context, method, path string, in any) (*http.R
 		return response, err //nolint:wrapcheck // It names the request.
 	}
 	defer func() { _ = response.Body.Close() }()
+	text, refusal := readFailure(response)
+	if refusal != nil {
+		return nil, refusal
+	}
+	return nil, ServerError{Code: response.StatusCode, text: fmt.Sprintf("%s: %s", response.Status, strings.TrimSpace(string(text)))}
+}
+
+// readFailure returns the beginning of a body, and the status in it if the API server has answered.
+func readFailure(response *http.Response) ([]byte, *apierrors.StatusError) {
 	const enough = 4096
 	text, _ := io.ReadAll(io.LimitReader(response.Body, enough))
 	status := metav1.Status{}
-	if json.Unmarshal(text, &status) == nil && status.Kind == "Status" && status.Message != "" {
-		return nil, &apierrors.StatusError{ErrStatus: status}
+	if json.Unmarshal(text, &status) != nil || status.Kind != "Status" || status.Message == "" {
+		return text, nil
 	}
-	return nil, ServerError{Code: response.StatusCode, text: fmt.Sprintf("%s: %s", response.Status, strings.TrimSpace(string(text)))}
+	return text, &apierrors.StatusError{ErrStatus: status}
 }
 
 // A ServerError comes from a server in a Pod.

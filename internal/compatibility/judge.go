@@ -88,7 +88,7 @@ type step struct {
 func judgeStep(from, to Version, data Data) step {
 	switch {
 	case from.Equal(to):
-		return step{Crossing: Crossing{From: from, To: to, Tried: true}}
+		return step{From: from, To: to, Tried: true}
 	case from.Product == v1alpha1.ProductVecturaDB && to.Product == v1alpha1.ProductChroma:
 		return judgeWayBack(from, to, data.Last)
 	case to.OlderThan(from):
@@ -108,7 +108,7 @@ func judgeStep(from, to Version, data Data) step {
 
 // judgePassage to a VecturaDB from an older one, or from Chroma. The permission for an untested one names the version, so it allows no later upgrade.
 func judgePassage(from, to Version, ahead bool) step {
-	s := step{Crossing: Crossing{From: from, To: to}}
+	s := step{From: from, To: to}
 	passage, ok := find(Passages(), from, to)
 	switch {
 	case !ok:
@@ -128,7 +128,7 @@ func judgePassage(from, to Version, ahead bool) step {
 // judgeWayBack from VecturaDB to Chroma. The change needs a permission. Once Chroma runs, it does not need the permission
 // again, and a newer Chroma is an ordinary upgrade.
 func judgeWayBack(from, to Version, last v1alpha1.Product) step {
-	s := step{Crossing: Crossing{From: from, To: to}}
+	s := step{From: from, To: to}
 	passage, ok := find(WaysBack(), from, to)
 	if !ok {
 		older := func(p Passage) bool { return p.From.Equal(from) && to.NewerThan(p.To) }

@@ -83,11 +83,11 @@ func TestSecondEntryNeverWidensToken(t *testing.T) {
 		"WholeAndTwoOther": {whole: map[string]string{"a": "t"}, limited: map[string]string{"b": acme, "c": acme}},
 		"WholeAndLimited": {
 			whole: map[string]string{"a": "t"}, limited: map[string]string{"b": acme},
-			want: []Client{{Name: "b", Token: "t", Scope: Scope{Tenant: "acme"}, InLimitedSecret: true}},
+			want: []Client{{Name: "b", Token: "t", Tenant: "acme", InLimitedSecret: true}},
 		},
 		"ReaderAndLimited": {
 			whole: map[string]string{"reader.a": "t"}, limited: map[string]string{"b": acme},
-			want: []Client{{Name: "b", Token: "t", Scope: Scope{Tenant: "acme"}, InLimitedSecret: true, ReadOnly: true}},
+			want: []Client{{Name: "b", Token: "t", Tenant: "acme", InLimitedSecret: true, ReadOnly: true}},
 		},
 	}
 	for name, tc := range cases {

@@ -11,7 +11,7 @@ import (
 )
 
 func contracted(tenant string) transfer.Collection {
-	return transfer.Collection{Path: transfer.Path{Tenant: tenant, Database: "shop", Name: "docs"}, Dimension: 3, Distance: "l2"}
+	return transfer.Collection{Tenant: tenant, Database: "shop", Name: "docs", Dimension: 3, Distance: "l2"}
 }
 
 // Vald runs the contract in its own package, and distributed Chroma in that of the agent.

@@ -46,7 +46,7 @@ func (r Release) pushChart(ctx context.Context) error {
 	}
 	manifest, err := json.Marshal(v1.Manifest{SchemaVersion: 2, MediaType: types.OCIManifestSchema1, Config: blobs[0], Layers: blobs[1:]})
 	if err == nil {
-		err = remote.Put(to, &remote.Descriptor{Descriptor: v1.Descriptor{MediaType: types.OCIManifestSchema1}, Manifest: manifest}, options...)
+		err = remote.Put(to, &remote.Descriptor{MediaType: types.OCIManifestSchema1, Manifest: manifest}, options...)
 	}
 	if err != nil {
 		return fmt.Errorf("cannot push the chart to %s: %w", to, err)

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	celgo "github.com/google/cel-go/cel"
+	celgo "cel.dev/cel-go/cel"
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -38,11 +38,11 @@ func compiled(t *testing.T) policy {
 	t.Helper()
 	of := &admissionregistrationv1.ValidatingAdmissionPolicy{}
 	convert(t, manifests(t)["ValidatingAdmissionPolicy chroma-retain"], of)
-	template, err := cel.NewCompositionEnv(cel.VariablesTypeName, environment.MustBaseEnvSet(environment.DefaultCompatibilityVersion()))
+	compiler, err := cel.NewCompositedCompiler(environment.MustBaseEnvSet(environment.DefaultCompatibilityVersion()))
 	if err != nil {
 		t.Fatal(err)
 	}
-	compiler, options := cel.NewCompositedCompilerFromTemplate(template), cel.OptionalVariableDeclarations{}
+	options := cel.OptionalVariableDeclarations{}
 	for _, variable := range of.Spec.Variables {
 		if result := compiler.CompileAndStoreVariable(&expression{variable.Name, variable.Expression}, options, environment.StoredExpressions); result.Error != nil {
 			t.Fatalf("variable %s: %v", variable.Name, result.Error)
@@ -75,7 +75,7 @@ func (p policy) refusal(t *testing.T, of *unstructured.Unstructured, by string, 
 	kind := chroma.GroupVersionKind()
 	resource := kind.GroupVersion().WithResource("chromas")
 	attributes := admission.NewAttributesRecord(nil, of, kind, of.GetNamespace(), of.GetName(), resource, "", admission.Delete, &metav1.DeleteOptions{}, false, &user.DefaultInfo{Name: by})
-	versioned := &admission.VersionedAttributes{Attributes: attributes, VersionedOldObject: of, VersionedKind: kind}
+	versioned := &admission.VersionedAttributes{Attributes: attributes, VersionedOldObject: admission.NewLazyObject(of), VersionedKind: kind}
 	matched := p.matcher.Match(t.Context(), versioned, nil, nil)
 	if matched.Error != nil {
 		t.Fatal(matched.Error)
@@ -109,9 +109,9 @@ func (p policy) refusal(t *testing.T, of *unstructured.Unstructured, by string, 
 // TestPolicyKeepsPVCOfRetainedChroma asks the policy as the API server does.
 func TestPolicyKeepsPVCOfRetainedChroma(t *testing.T) {
 	const person, crossplane = "jane", "system:serviceaccount:crossplane-system:crossplane"
-	stays := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "vectors"}}
+	stays := &corev1.Namespace{Name: "vectors"}
 	now := metav1.NewTime(time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC))
-	goes := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "vectors", DeletionTimestamp: &now}}
+	goes := &corev1.Namespace{Name: "vectors", DeletionTimestamp: &now}
 	cases := map[string]struct {
 		reason           string
 		wanted, inEffect chroma.PVCDeletionPolicy

@@ -47,7 +47,7 @@ func (i Installation) handOver(ctx context.Context) error {
 // installedByKubectl tells whether kubectl or the plugin has written our manifest. A manual edit does not set our label.
 func installedByKubectl(entry metav1.ManagedFieldsEntry) bool {
 	var fields map[string]any
-	if !strings.HasPrefix(entry.Manager, "kubectl") || entry.FieldsV1 == nil || json.Unmarshal(entry.FieldsV1.Raw, &fields) != nil {
+	if !strings.HasPrefix(entry.Manager, "kubectl") || entry.FieldsV1 == nil || json.Unmarshal(entry.FieldsV1.GetRawBytes(), &fields) != nil {
 		return false
 	}
 	_, found, _ := unstructured.NestedFieldNoCopy(fields, "f:metadata", "f:labels", "f:"+labelName)
@@ -61,6 +61,6 @@ func withoutKubectl(entries []metav1.ManagedFieldsEntry) []metav1.ManagedFieldsE
 		return others
 	}
 	last := entries[0]
-	last.Manager, last.FieldsV1 = "function-chroma-takeover", &metav1.FieldsV1{Raw: []byte(`{"f:metadata":{"f:labels":{"f:` + labelName + `":{}}}}`)}
+	last.Manager, last.FieldsV1 = "function-chroma-takeover", metav1.NewFieldsV1(`{"f:metadata":{"f:labels":{"f:`+labelName+`":{}}}}`)
 	return []metav1.ManagedFieldsEntry{last}
 }

@@ -15,7 +15,7 @@ func TestTakeoverRemovesOnlyInstaller(t *testing.T) {
 	)
 	type entries = []metav1.ManagedFieldsEntry
 	entry := func(manager, fields string) metav1.ManagedFieldsEntry {
-		return metav1.ManagedFieldsEntry{Manager: manager, FieldsV1: &metav1.FieldsV1{Raw: []byte(fields)}}
+		return metav1.ManagedFieldsEntry{Manager: manager, FieldsV1: metav1.NewFieldsV1(fields)}
 	}
 	cases := map[string]struct {
 		reason     string

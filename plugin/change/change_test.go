@@ -15,7 +15,6 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/plugin/change"
-	"github.com/function-chroma/function-chroma/plugin/factory"
 )
 
 func TestName(t *testing.T) {
@@ -49,7 +48,7 @@ func TestWait(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			streams, _, _, errOut := genericiooptions.NewTestIOStreams()
-			o := change.Options{Factory: factory.Factory{Streams: streams}}
+			o := change.Options{Streams: streams}
 			var err error
 			synctest.Test(t, func(t *testing.T) {
 				count := 0
@@ -72,7 +71,7 @@ func TestWait(t *testing.T) {
 		streams, _, _, _ := genericiooptions.NewTestIOStreams()
 		ctx, stop := context.WithCancel(t.Context())
 		stop()
-		err := (&change.Options{Factory: factory.Factory{Streams: streams}}).Wait(ctx, time.Minute, "it", func(context.Context) (bool, error) { return false, ctx.Err() })
+		err := (&change.Options{Streams: streams}).Wait(ctx, time.Minute, "it", func(context.Context) (bool, error) { return false, ctx.Err() })
 		if exit.CodeOf(err) != exit.Error || !strings.Contains(err.Error(), "interrupted") {
 			t.Errorf("an interrupt is no timeout: %v", err)
 		}

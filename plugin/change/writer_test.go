@@ -12,7 +12,7 @@ import (
 func TestWritersOf(t *testing.T) {
 	const image, size = `{"f:spec":{"f:image":{}}}`, `{"f:spec":{"f:storage":{"f:size":{}}}}`
 	entry := func(manager string, operation metav1.ManagedFieldsOperationType, fields, subresource string) metav1.ManagedFieldsEntry {
-		return metav1.ManagedFieldsEntry{Manager: manager, Operation: operation, FieldsType: "FieldsV1", FieldsV1: &metav1.FieldsV1{Raw: []byte(fields)}, Subresource: subresource}
+		return metav1.ManagedFieldsEntry{Manager: manager, Operation: operation, FieldsType: "FieldsV1", FieldsV1: metav1.NewFieldsV1(fields), Subresource: subresource}
 	}
 	cases := map[string]struct {
 		reason  string

@@ -21,7 +21,7 @@ func TestMountReport(t *testing.T) {
 		pulling   = MountReport{"Pulling", `Pulling image "agent"`, true}
 		started   = MountReport{Reason: "Started"}
 	)
-	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{UID: "pod"}, Spec: corev1.PodSpec{Volumes: []corev1.Volume{{Name: "config"}}}}
+	pod := &corev1.Pod{UID: "pod", Spec: corev1.PodSpec{Volumes: []corev1.Volume{{Name: "config"}}}}
 	at := func(second int64, report MountReport) *corev1.Event {
 		return &corev1.Event{
 			InvolvedObject: corev1.ObjectReference{UID: pod.UID}, Reason: report.Reason, Message: report.Message, LastTimestamp: metav1.Unix(second, 0),

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	extv1 "k8s.io/apiextensions-api/pkg/apis/apiextensions/v1"
 )
 
 // Fields that a user can write in a kind, each as the steps of its path. A path has no step for the index of a list.

@@ -161,7 +161,7 @@ func (r *reconciliation) apply(all []desired) (unsynced []string, err error) {
 		if err == nil {
 			continue
 		}
-		r.record.Writes = append(r.record.Writes, Write{Change: store.Change{Options: by, Verb: store.VerbApply, Key: store.KeyOf(d.object), After: d.object}, Err: err})
+		r.record.Writes = append(r.record.Writes, Write{Options: by, Verb: store.VerbApply, Key: store.KeyOf(d.object), After: d.object, Err: err})
 		err = fmt.Errorf("cannot apply composed resource %q: %w", d.role, err)
 		if !apierrors.IsInvalid(err) {
 			return nil, err

@@ -93,7 +93,7 @@ func TestManagedFields(t *testing.T) {
 				t.Fatal(err)
 			}
 			if diff := cmp.Diff(before.GetResourceVersion(), after.GetResourceVersion()); diff != "" {
-				t.Errorf("\n%s\nApply(extracted): -want version, +got:\n%s\n%v", tc.reason, diff, simulator.Write{Change: store.Change{Before: before, After: after}}.Differences())
+				t.Errorf("\n%s\nApply(extracted): -want version, +got:\n%s\n%v", tc.reason, diff, simulator.Write{Before: before, After: after}.Differences())
 			}
 			if diff := cmp.Diff(tc.image, imageOf(after)); diff != "" {
 				t.Errorf("\n%s\nApply(extracted): -want image, +got:\n%s", tc.reason, diff)

@@ -29,8 +29,8 @@ func (c *kubelet) initialize(pod *unstructured.Unstructured, k *container) bool 
 		of := as[corev1.Pod](pod).Spec
 		for i, spec := range slices.Concat(of.InitContainers, of.Containers[1:]) {
 			k.others = append(k.others, &otherContainer{
-				ContainerStatus: corev1.ContainerStatus{Name: spec.Name, Image: spec.Image, State: waitingFor("PodInitializing")},
-				sideContainer:   i >= len(of.InitContainers), arguments: spec.Args,
+				Name: spec.Name, Image: spec.Image, State: waitingFor("PodInitializing"),
+				sideContainer: i >= len(of.InitContainers), arguments: spec.Args,
 			})
 		}
 	}

@@ -75,7 +75,7 @@ func (c *kubelet) runPod(key store.Key) {
 	at := slices.IndexFunc(c.containers, func(k *container) bool { return k.uid == uidOf(pod) })
 	if at < 0 {
 		at = len(c.containers)
-		c.containers = append(c.containers, &container{key: key, uid: uidOf(pod), node: node, ContainerStatus: corev1.ContainerStatus{Name: name, Image: image}})
+		c.containers = append(c.containers, &container{key: key, uid: uidOf(pod), node: node, Name: name, Image: image})
 	}
 	k := c.containers[at]
 	switch {

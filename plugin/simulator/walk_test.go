@@ -40,7 +40,7 @@ func (w *walk) changed(change store.Change) {
 		return
 	}
 	if change.Before.GetUID() != change.After.GetUID() || change.After.GetGeneration() < change.Before.GetGeneration() {
-		w.problem = fmt.Sprintf("%s: identity or generation went wrong: %v", change.Key, simulator.Write{Change: store.Change{Before: change.Before, After: change.After}}.Differences())
+		w.problem = fmt.Sprintf("%s: identity or generation went wrong: %v", change.Key, simulator.Write{Before: change.Before, After: change.After}.Differences())
 	}
 	if deleting(change.Before) && !deleting(change.After) {
 		w.problem = fmt.Sprintf("%s: came back to life", change.Key)

@@ -32,13 +32,12 @@ func TestHeadlineHidesNoWarning(t *testing.T) {
 func TestLostDataComesBeforeRestart(t *testing.T) {
 	stopping, missing := conditionWith(finding.PodTerminating), conditionWith(finding.DataMissing)
 	stopping.Since = "2026-01-01T00:10:00Z"
-	got := newPrinter(0, terminal.Palette{}, time.Now(), Brief).print(Model{Status: v1.Status{
+	got := newPrinter(0, terminal.Palette{}, time.Now(), Brief).print(Model{
 		Attention: stopping.Reason, Headline: stopping.Message, Conditions: []v1.Condition{stopping, missing},
 		Events: []v1.Event{
 			{Warning: true, Routine: true, Last: "2026-01-01T00:05:00Z", Message: "a probe of an earlier start"},
 			{Warning: true, Routine: true, Last: "2026-01-01T00:10:01Z", Message: "a probe of this stop"},
-		},
-	}})
+		}})
 	if headline := strings.Split(got, "\n")[1]; !strings.HasPrefix(headline, "  The volume has lost the data") {
 		t.Errorf("want the lost data first, got:\n%s", got)
 	}

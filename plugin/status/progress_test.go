@@ -31,7 +31,7 @@ func TestStartNeverFallsBack(t *testing.T) {
 		{attention: "OOMKilled", headline: "It needs memory.", prepared: true, want: "It needs memory."},
 		{attention: "PodStarting", headline: bare, want: stepStarting},
 	} {
-		s := Model{Status: v1.Status{Attention: step.attention, Headline: step.headline, Pod: &v1.Pod{Name: "demo-1", Progress: step.progress}}}
+		s := Model{Attention: step.attention, Headline: step.headline, Pod: &v1.Pod{Name: "demo-1", Progress: step.progress}}
 		s.cause = finding.Parse(finding.Reason(step.attention), step.headline)
 		if diff := cmp.Diff(step.want, start.line(s, step.prepared, time.Time{})); diff != "" {
 			t.Errorf("step %d: -want, +got:\n%s", i, diff)
@@ -44,7 +44,7 @@ func TestLongWaitShowsItsCause(t *testing.T) {
 	var start startLines
 	var got []string
 	for _, after := range []time.Duration{0, UsualWait - time.Second, UsualWait} {
-		got = append(got, start.line(Model{Status: v1.Status{Attention: "PVCPending", Headline: cause}}, false, time.Unix(0, 0).Add(after)))
+		got = append(got, start.line(Model{Attention: "PVCPending", Headline: cause}, false, time.Unix(0, 0).Add(after)))
 	}
 	if diff := cmp.Diff([]string{"Preparing the volume.", "Preparing the volume.", cause}, got); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
@@ -55,7 +55,7 @@ func TestFillingIsOneStep(t *testing.T) {
 	for id, want := range map[string]string{"1": "Restoring the backup.", chroma.RestoreOnCreate: "Looking for a backup to restore."} {
 		var start startLines
 		for _, reason := range []string{"RestoreWaiting", "PodStarting", "Restoring", "PodStarting", "RestoreRunning"} {
-			s := Model{Status: v1.Status{Attention: reason, Restore: &v1.Restore{ID: id, Phase: string(chroma.RestoreFilling)}}}
+			s := Model{Attention: reason, Restore: &v1.Restore{ID: id, Phase: string(chroma.RestoreFilling)}}
 			if diff := cmp.Diff(want, start.line(s, false, time.Time{})); diff != "" {
 				t.Errorf("%s: -want, +got:\n%s", reason, diff)
 			}

@@ -38,8 +38,8 @@ type smallRepository struct {
 func newSmallRepository(t *testing.T) smallRepository {
 	f := newFixture(t, version)
 	f.continuous = true
-	r := smallRepository{files: map[string][]string{}}
-	r.shipping = &shipping{fixture: f.start(0), secret: f.store.secret("demo", password), interval: 200 * time.Millisecond}
+	r := smallRepository{files: map[string][]string{},
+		shipping: &shipping{fixture: f.start(0), secret: f.store.secret("demo", password), interval: 200 * time.Millisecond}}
 	var known []string
 	for i, name := range []string{"creation", "other", "full", "step 1", "step 2"} {
 		if i > 0 {

@@ -216,7 +216,7 @@ func TestPrepareDiscardsCancelledRestore(t *testing.T) {
 	prepare(t, folder, version)
 	got, err := state.ReadRestore(folder)
 	must(t, err)
-	if diff := cmp.Diff(state.Restore{ID: "1", Restore: report.Restore{Snapshot: "1a"}}, got); diff != "" {
+	if diff := cmp.Diff(state.Restore{ID: "1", Snapshot: "1a"}, got); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
 	}
 	if _, err := os.Stat(download); err == nil {

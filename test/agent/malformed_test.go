@@ -92,7 +92,7 @@ func TestAgentFindsDamageByItself(t *testing.T) {
 	f.stop()
 	for table, isAtStart := range map[string]bool{"sqlite_schema": true, "migrations": true, "acquire_write": true, "max_seq_id": true, "segments": false} {
 		t.Run(table, func(t *testing.T) {
-			s := shipping{fixture: fixture{TB: t, folder: t.TempDir()}}
+			s := shipping{TB: t, folder: t.TempDir()}
 			must(t, os.CopyFS(s.folder, os.DirFS(f.folder)))
 			zeroPage(t, s.folder, table)
 			if !isAtStart {

@@ -85,7 +85,7 @@ func restoreToSecond(t *testing.T, version string) {
 	refusals := map[string][]string{
 		"works is " + coverage.Text(second.CoversTo.Time):   {"--at=" + coverage.Text(second.CoversTo.Add(time.Second))},
 		"works is " + coverage.Text(second.CoversFrom.Time): {"--at=0001-01-01T00:00:00Z", "--snapshot=" + second.Snapshot},
-		"both at and before":                                {"--at=" + coverage.Text(at), "--before=" + coverage.Text(at)},
+		"both at and before": {"--at=" + coverage.Text(at), "--before=" + coverage.Text(at)},
 	}
 	for want, arguments := range refusals {
 		message, succeeded := run(t, secret, append([]string{"restore", "--folder=" + restored, "--of=demo"}, arguments...)...)

@@ -70,7 +70,7 @@ func (s *server) randomRules(t *testing.T, random *rand.Rand, namespace string) 
 			delete(hard, "requests.example.com/gpu")
 		}
 		quota := corev1.ResourceQuota{
-			TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "ResourceQuota"}, ObjectMeta: metav1.ObjectMeta{Name: "quota", Namespace: namespace},
+			APIVersion: "v1", Kind: "ResourceQuota", Name: "quota", Namespace: namespace,
 			Spec: corev1.ResourceQuotaSpec{Hard: hard},
 		}
 		if scoped {
@@ -99,7 +99,7 @@ func (s *server) randomRules(t *testing.T, random *rand.Rand, namespace string) 
 			item.Default = corev1.ResourceList{name: quantity(random, 3)}
 		}
 		limits := corev1.LimitRange{
-			TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "LimitRange"}, ObjectMeta: metav1.ObjectMeta{Name: "limits", Namespace: namespace},
+			APIVersion: "v1", Kind: "LimitRange", Name: "limits", Namespace: namespace,
 			Spec: corev1.LimitRangeSpec{Limits: []corev1.LimitRangeItem{item}},
 		}
 		s.store(t, &limits) // The API server completes it.

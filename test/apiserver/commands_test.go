@@ -14,7 +14,6 @@ import (
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/plugin/change"
-	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
 )
 
@@ -65,7 +64,7 @@ func want(t *testing.T, got fixture.Result, code exit.Code, words ...string) {
 func managers(of *unstructured.Unstructured) []string {
 	var out []string
 	for _, entry := range of.GetManagedFields() {
-		if strings.Contains(string(entry.FieldsV1.Raw), `"f:image"`) && entry.Subresource == "" {
+		if strings.Contains(entry.FieldsV1.GetRawString(), `"f:image"`) && entry.Subresource == "" {
 			out = append(out, entry.Manager)
 		}
 	}
@@ -148,7 +147,7 @@ func TestCommands(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		o := change.Options{Factory: factory.Factory{Streams: genericiooptions.NewTestIOStreamsDiscard()}, Cluster: client}
+		o := change.Options{Streams: genericiooptions.NewTestIOStreamsDiscard(), Cluster: client}
 		before := s.get(t, "demo")
 		earlier := before.DeepCopy()
 		earlier.SetUID("00000000-0000-4000-8000-000000000000")

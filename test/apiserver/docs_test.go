@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	extv1 "k8s.io/apiextensions-api/pkg/apis/apiextensions/v1"
 )
 
 // TestKubectlCommandsOfDocs runs the commands of kubectl in the pages. Changes are only tried. Objects may be missing, but no command, field or

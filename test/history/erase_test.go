@@ -25,7 +25,6 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
 	"github.com/function-chroma/function-chroma/internal/report"
-	"github.com/function-chroma/function-chroma/internal/versions"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -279,7 +278,7 @@ func eraseAsChild(folder string) error {
 		return err
 	}
 	_, err = prepare.Run(context.Background(), folder, prepare.Options{
-		Request: versions.Request{Wanted: wanted}, KeepLog: true, Erase: erase.Erasure{Request: "1"},
+		Wanted: wanted, KeepLog: true, Erase: erase.Erasure{Request: "1"},
 		Progress: func(p report.Progress) { fmt.Fprintln(os.Stdout, p.Step) },
 	})
 	return err

@@ -24,7 +24,6 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/report"
-	"github.com/function-chroma/function-chroma/internal/versions"
 	"github.com/function-chroma/function-chroma/test/support/immutable"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
@@ -109,7 +108,7 @@ func (h *history) prepare(folder string) v1alpha1.VolumeStatus {
 	h.t.Helper()
 	h.boots++
 	status, err := prepare.Run(h.t.Context(), folder, prepare.Options{
-		Request: versions.Request{Wanted: versionOf(h.t, h.version), Overrides: allowProductChange()},
+		Wanted: versionOf(h.t, h.version), Overrides: allowProductChange(),
 		KeepLog: h.keepLog, Erase: h.erase, Host: state.Host{Boot: strconv.Itoa(h.boots)}, Progress: h.progress,
 		Tuning: tuningAt(h.boots),
 	})

@@ -79,7 +79,7 @@ func newDisaster(t *testing.T, seed uint64) *disaster {
 		main = server.VecturaDB
 	}
 	return &disaster{
-		Rand: rand.New(rand.NewPCG(seed, 4)), history: history{t: t, folder: t.TempDir(), keepLog: true},
+		Rand: rand.New(rand.NewPCG(seed, 4)), t: t, folder: t.TempDir(), keepLog: true,
 		pods: newPods(t), server: &served{}, servers: newLineup(t, main), tenants: []string{"default_tenant"},
 		writer: &writer{Rand: rand.New(rand.NewPCG(seed, 5)), t: t, model: model{}, plain: true, guarded: true},
 	}

@@ -47,7 +47,7 @@ func chops(t *testing.T, folder, command string) {
 	t.Helper()
 	ops, err := installOps()
 	if errors.Is(err, server.ErrUnavailable) {
-		skip.CannotRunf(t, "needs Python with pip: %v", err)
+		skip.CannotRunf(t, "needs the Python of .python-version, with pip and a C++ compiler: %v", err)
 	}
 	must(t, err)
 	output, err := ops.Command(t.Context(), append(strings.Fields(command), "--yes", folder)...).CombinedOutput()

@@ -164,7 +164,7 @@ func newTimeline(t *testing.T, seed uint64) *timeline {
 	t.Helper()
 	random := rand.New(rand.NewPCG(seed, 1))
 	return &timeline{
-		Rand: random, history: history{t: t, folder: t.TempDir()}, writer: &writer{Rand: random, t: t, model: model{}, plain: true, withoutNUL: seed%3 == 2},
+		Rand: random, t: t, folder: t.TempDir(), writer: &writer{Rand: random, t: t, model: model{}, plain: true, withoutNUL: seed%3 == 2},
 		user:    rand.New(rand.NewPCG(seed, 3)),
 		servers: newLineup(t, ""), first: time.Now().Unix(), promised: present, undated: map[place]bool{},
 	}

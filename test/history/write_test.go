@@ -134,7 +134,7 @@ func (w *writer) drop(p place) {
 	}
 	delete(w.model, p)
 	w.dropped = append(w.dropped, dropped{
-		request: request{place: p, began: began, ended: time.Now().Unix()}, kept: w.keepsDropped,
+		place: p, began: began, ended: time.Now().Unix(), kept: w.keepsDropped,
 		journal: slices.DeleteFunc(slices.Clone(w.journal), func(r request) bool { return r.place != p }),
 	})
 	w.journal.forget(p)

@@ -11,7 +11,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	backups "github.com/function-chroma/function-chroma/function/feature/backup"
@@ -70,7 +69,7 @@ func wantRestored(t *testing.T, with agent, repository, version string, want con
 // jobArguments that the current function gives to a backup of apps/demo. Its image must be the one of the running agent.
 func jobArguments(t *testing.T, version string, keep int32) []string {
 	t.Helper()
-	chroma := &v1alpha1.Chroma{ObjectMeta: metav1.ObjectMeta{Namespace: "apps", Name: "demo"}}
+	chroma := &v1alpha1.Chroma{Namespace: "apps", Name: "demo"}
 	chroma.Spec.Backup = &v1alpha1.Backup{Keep: &v1alpha1.BackupKeep{Last: keep}}
 	server := backups.Server{Image: imageOf(version), Product: v1alpha1.ProductChroma, AgentImage: "running-agent"}
 	job := backups.Backups{Name: chroma.Name, Namespace: chroma.Namespace, UID: "demo-uid", Spec: chroma.Spec.Backup}.CronJob(server).Spec.JobTemplate

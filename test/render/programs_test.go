@@ -16,7 +16,6 @@ import (
 	"testing"
 
 	pkgv1 "github.com/crossplane/crossplane/apis/v2/pkg/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -74,11 +73,11 @@ func start(t *testing.T) programs {
 	out.extensions = setting(t, providerDefinitionsVariable)
 
 	content, err := yaml.Marshal(pkgv1.Function{
-		TypeMeta: metav1.TypeMeta{APIVersion: pkgv1.SchemeGroupVersion.String(), Kind: pkgv1.FunctionKind},
-		ObjectMeta: metav1.ObjectMeta{Name: functionName, Annotations: map[string]string{
+		APIVersion: pkgv1.SchemeGroupVersion.String(), Kind: pkgv1.FunctionKind,
+		Name: functionName, Annotations: map[string]string{
 			runtimeAnnotation: "Development",
 			targetAnnotation:  startFunction(t, setting(t, functionVariable)),
-		}},
+		},
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -50,7 +50,7 @@ func (p *Pool) Take(client string, evict func()) (_ *Place, taken bool) {
 		p.remove(evicted)
 		evicted.evict()
 	}
-	place := &Place{usage: usage{client: client, since: now}, pool: p, evict: evict}
+	place := &Place{client: client, since: now, pool: p, evict: evict}
 	p.places = append(p.places, place)
 	p.count(client, 1)
 	return place, true

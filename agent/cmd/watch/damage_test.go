@@ -8,11 +8,10 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/internal/arguments"
 )
 
 func TestOnlyOwnCheckProvesDamage(t *testing.T) {
-	s := newSidecar(Watch{Watch: arguments.Watch{Folder: t.TempDir()}})
+	s := newSidecar(Watch{Folder: t.TempDir()})
 	db, err := sqlite.Create(t.Context(), s.Folder)
 	must(t, err)
 	must(t, db.Exec(t.Context(), `CREATE TABLE records (id)`), db.Close())

@@ -8,7 +8,6 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/prepare"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
-	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/test/support/server"
 )
 
@@ -33,7 +32,7 @@ func TestHeartbeatEndsMigration(t *testing.T) {
 	defer server.StopClean(t, running)
 	ctx, stop := context.WithTimeout(t.Context(), time.Minute)
 	defer stop()
-	s := newSidecar(Watch{Watch: arguments.Watch{Folder: folder, Tokens: "/tokens"}})
+	s := newSidecar(Watch{Folder: folder, Tokens: "/tokens"})
 	s.Server = running.URL
 	watching := sync.WaitGroup{}
 	watching.Go(func() { s.keep(ctx, func(err error) { t.Error(err) }) })

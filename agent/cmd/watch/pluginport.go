@@ -31,7 +31,9 @@ func (s *sidecar) forPlugin() http.Handler {
 			return
 		}
 		response.Header().Set("Content-Type", "application/json")
-		_ = json.NewEncoder(response).Encode(found)
+		if err := json.NewEncoder(response).Encode(found); err != nil {
+			http.Error(response, err.Error(), http.StatusInternalServerError)
+		}
 	})
 	routes.HandleFunc("POST "+report.PathCheck, func(response http.ResponseWriter, _ *http.Request) {
 		if err := s.locked(func() error { return keeper.CheckAll(s.Folder) }); err != nil {

@@ -12,7 +12,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/agent/termination"
-	"github.com/function-chroma/function-chroma/internal/arguments"
 )
 
 const (
@@ -32,9 +31,8 @@ type relayingPod struct {
 // newRelayingPod after prepare, which has left a status on the volume.
 func newRelayingPod(t *testing.T, status string) relayingPod {
 	t.Helper()
-	p := relayingPod{t: t, folder: t.TempDir(), Relay: termination.Relay{
-		TerminationLog: filepath.Join(t.TempDir(), "message"), Relayed: filepath.Join(t.TempDir(), "relayed"),
-	}}
+	p := relayingPod{t: t, folder: t.TempDir(),
+		TerminationLog: filepath.Join(t.TempDir(), "message"), Relayed: filepath.Join(t.TempDir(), "relayed")}
 	p.write(p.TerminationLog, "")
 	p.write(filepath.Join(p.folder, "function-chroma.json"), `{"prepared":`+status+`}`)
 	if err := p.Begin([]byte(status)); err != nil {
@@ -91,10 +89,10 @@ func TestEachStatusIsReportedOnce(t *testing.T) {
 	}
 	containers := map[string]func(context.Context, relayingPod){
 		"Watch": func(ctx context.Context, p relayingPod) {
-			newSidecar(Watch{Relay: p.Relay, Watch: arguments.Watch{Folder: p.folder}}).keep(ctx, func(err error) { p.t.Error(err) })
+			newSidecar(Watch{Relay: p.Relay, Folder: p.folder}).keep(ctx, func(err error) { p.t.Error(err) })
 		},
 		"Report": func(ctx context.Context, p relayingPod) {
-			if err := (Watch{Relay: p.Relay, Watch: arguments.Watch{Report: p.folder}}).Run(ctx, io.Discard); err != nil {
+			if err := (Watch{Relay: p.Relay, Report: p.folder}).Run(ctx, io.Discard); err != nil {
 				p.t.Error(err)
 			}
 		},
@@ -122,7 +120,7 @@ func TestProxyRunsOnAfterChange(t *testing.T) {
 		p := newRelayingPod(t, statusIntact)
 		p.change(statusDeleted)
 		got := p.restartAlways(func(ctx context.Context) {
-			newSidecar(Watch{Relay: p.Relay, Watch: arguments.Watch{Folder: p.folder, Tokens: "/tokens"}}).keep(ctx, func(err error) { t.Error(err) })
+			newSidecar(Watch{Relay: p.Relay, Folder: p.folder, Tokens: "/tokens"}).keep(ctx, func(err error) { t.Error(err) })
 		})
 		if len(got) != 1 {
 			t.Errorf("want the proxy to end only with its Pod, got the ends %q", got)

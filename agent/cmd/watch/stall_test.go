@@ -9,7 +9,6 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 	"github.com/function-chroma/function-chroma/agent/volume/prepare"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
@@ -55,7 +54,7 @@ func TestStalledServerIsRepaired(t *testing.T) {
 			}
 			options := prepare.Options{KeepLog: true}
 			ok(options.Wanted.UnmarshalText([]byte(product + "=" + tc.version)))
-			w := newSidecar(Watch{Watch: arguments.Watch{Folder: t.TempDir()}})
+			w := newSidecar(Watch{Folder: t.TempDir()})
 			var running *server.Server
 			serve := func() *client.Client {
 				if running != nil {

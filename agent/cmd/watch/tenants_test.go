@@ -14,7 +14,6 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/access"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/history"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/test/support/server"
@@ -48,7 +47,7 @@ func TestTenantsNeedForwardedPortAndToken(t *testing.T) {
 			request.RemoteAddr = tc.from
 			request.Header.Set(v1alpha1.TokenHeader, tc.token)
 			response := httptest.NewRecorder()
-			s := newSidecar(Watch{Watch: arguments.Watch{Folder: folder}})
+			s := newSidecar(Watch{Folder: folder})
 			s.tokens = tc.tokens
 			s.forPlugin().ServeHTTP(response, request)
 			allowed := tc.status == http.StatusOK

@@ -112,7 +112,7 @@ func TestNearVectorsAreLinked(t *testing.T) {
 			for i := range vectors {
 				vectors[i] = vectorOf(i)
 			}
-			b := builder{Parameters: Parameters{Space: "l2", Dimension: len(vectors[0]), M: 16, EFConstruction: 100}, folder: t.TempDir()}
+			b := builder{Space: "l2", Dimension: len(vectors[0]), M: 16, EFConstruction: 100, folder: t.TempDir()}
 			if err := errors.Join(b.writeVectors(recordsOf(vectors)), b.link(t.Context(), t.TempDir())); err != nil {
 				t.Fatal(err)
 			}

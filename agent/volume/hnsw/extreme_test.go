@@ -38,7 +38,7 @@ func TestAnyValuesAreReachable(t *testing.T) {
 							vectors[i] = append(vectors[i], values[random.IntN(len(values))])
 						}
 					}
-					b := builder{Parameters: Parameters{Space: space, Dimension: tc.dimension, M: tc.m, EFConstruction: 100}, folder: t.TempDir()}
+					b := builder{Space: space, Dimension: tc.dimension, M: tc.m, EFConstruction: 100, folder: t.TempDir()}
 					for range 2 {
 						old := b.folder
 						b = builder{Parameters: b.Parameters, folder: t.TempDir()}

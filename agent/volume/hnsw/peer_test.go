@@ -65,7 +65,7 @@ func BenchmarkBuild(b *testing.B) {
 func compilePeer(b *testing.B) func(arguments ...any) string {
 	b.Helper()
 	program := filepath.Join(b.TempDir(), "peer")
-	compiler := exec.CommandContext(b.Context(), "g++", "-std=c++17", "-O3", "-march=native", "-pthread", "-o", program, "testdata/peer.cpp")
+	compiler := exec.CommandContext(b.Context(), "g++", "-std=c++23", "-O3", "-march=native", "-pthread", "-o", program, "testdata/peer.cpp")
 	if output, err := compiler.CombinedOutput(); err != nil {
 		b.Fatalf("cannot compile the peer: %v\n%s\nOn Debian, run: apt-get install g++ libhnswlib-dev", err, output)
 	}

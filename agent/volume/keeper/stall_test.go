@@ -10,13 +10,13 @@ import (
 )
 
 func TestOneRestartForEachEntry(t *testing.T) {
-	lags, names := []chromadb.Lag{{Collection: chromadb.Collection{Name: "docs"}, Entry: 7}}, []string{"docs"}
+	lags, names := []chromadb.Lag{{Name: "docs", Entry: 7}}, []string{"docs"}
 	asks, waits := &state.Stall{Collections: names, Restart: true}, &state.Stall{Collections: names}
 	stalled := func(stall *state.Stall, restartedFor int64) state.State {
-		return state.State{Lasting: state.Lasting{RestartedFor: restartedFor}, Start: state.Start{Stall: stall}}
+		return state.State{RestartedFor: restartedFor, Stall: stall}
 	}
 	torn := func(restart bool) state.State {
-		return state.State{Start: state.Start{Stall: &state.Stall{Collections: names, Restart: restart, Torn: true}}}
+		return state.State{Stall: &state.Stall{Collections: names, Restart: restart, Torn: true}}
 	}
 	for name, tc := range map[string]struct {
 		before   state.State

@@ -13,7 +13,7 @@ import (
 
 func TestSyncedIndexesHaveNoDirtyPages(t *testing.T) {
 	folder := t.TempDir()
-	must(t, state.Write(folder, state.State{Start: state.Start{Host: state.Host{Boot: "a"}}}))
+	must(t, state.Write(folder, state.State{Host: state.Host{Boot: "a"}}))
 	must(t, os.Mkdir(filepath.Join(folder, "index"), 0o750))
 	file, err := os.Create(filepath.Join(folder, "index", "data_level0.bin"))
 	must(t, err)

@@ -58,9 +58,9 @@ func TestInterruptionDistrustsLog(t *testing.T) {
 			starts, err := chromadb.Starts(t.Context(), db)
 			must(t, err)
 			last := state.State{
-				Start:    state.Start{Host: options.Host, KeepLog: true, Prepared: &v1alpha1.VolumeStatus{State: v1alpha1.VolumeIntact}},
-				Findings: state.Findings{Log: state.LogVectors},
-				Origin:   state.Origin{Record: versions.Record{Starts: starts}},
+				Host: options.Host, KeepLog: true, Prepared: &v1alpha1.VolumeStatus{State: v1alpha1.VolumeIntact},
+				Log:    state.LogVectors,
+				Record: versions.Record{Starts: starts},
 			}
 			must(t, state.Write(db.Folder(), last))
 			must(t, db.Exec(t.Context(), `CREATE TABLE embeddings_queue_topic (a)`)) // The SQL index cannot be created.

@@ -45,7 +45,7 @@ func prepareEmpty(
 	status.WithoutWAL, status.SparseReady = withoutWAL, options.Wanted.Format().Migrations.Sparse
 	next := state.State{
 		Lasting: lasting,
-		Origin:  state.Origin{Record: versions.Record{}.Allow(options.Wanted)},
+		Record:  versions.Record{}.Allow(options.Wanted),
 		Start:   options.newStart(0, compatibility.Version{}, status),
 	}
 	return *next.Status(), errors.Join(indexErr, createErr, state.Write(folder, next))

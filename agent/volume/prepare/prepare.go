@@ -101,8 +101,8 @@ func prepareData(
 	edits, _ := chromadb.ReadEdits(ctx, db) // The check reports a damaged database.
 	checked := check(ctx, db, options, last, starts)
 	next := state.State{
-		Lasting:  last.LastingOn(options.Host),
-		Origin:   state.Origin{Record: admitted.opened.Allow(options.Wanted), Lineage: storedLineage(db.Folder())},
+		Lasting: last.LastingOn(options.Host),
+		Record:  admitted.opened.Allow(options.Wanted), Lineage: storedLineage(db.Folder()),
 		Findings: checked.findings,
 		Start:    options.newStart(starts, admitted.opened.Last, admitted.reported.Report(checked.status)),
 	}

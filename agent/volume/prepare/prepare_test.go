@@ -133,7 +133,7 @@ func TestFactsThatSurviveStart(t *testing.T) {
 		s.Lasting = state.Lasting{Checked: earlier, Erased: &v1alpha1.CompactResult{Request: "1"}, BackedUp: earlier, RestartedFor: 7}
 		s.Lineage, s.Migration = "line", state.Migration{Count: 1}
 		s.Findings = state.Findings{
-			Suspicion: state.Suspicion{SuspectVectors: true, WarnUntil: 9}, Log: state.LogShortened, OnlyInLog: true, CompactionFailure: "failure", CheckAll: true,
+			SuspectVectors: true, WarnUntil: 9, Log: state.LogShortened, OnlyInLog: true, CompactionFailure: "failure", CheckAll: true,
 		}
 		s.Start = state.Start{
 			Host: state.Host{Boot: "earlier", PVC: "1"}, FirstStart: 9, ReportedStart: 9, Prepared: &v1alpha1.VolumeStatus{Message: "earlier"},

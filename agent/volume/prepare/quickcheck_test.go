@@ -8,13 +8,12 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
-	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
 )
 
 func TestWithinBudget(t *testing.T) {
 	t.Parallel()
 	of := func(records, deleted, entries int64) candidate {
-		return candidate{Size: hnsw.Size{Records: records, Deleted: deleted}, entries: entries}
+		return candidate{Records: records, Deleted: deleted, entries: entries}
 	}
 	for name, tc := range map[string]struct {
 		dimension int

@@ -20,7 +20,7 @@ func TestKilledBuildIsNotRepeated(t *testing.T) {
 	must(t, err)
 	defer v.Close()
 	host := state.Host{Boot: "a"}
-	c := &Check{Collection: chromadb.Collection{VectorSegment: "index"}}
+	c := &Check{VectorSegment: "index"}
 	c.Parameters.Dimension = int(limit)
 	c.records = recordSet{"record": &record{}}
 	attempt := func(host state.Host) error { return Attempt(t.Context(), v, c, host) }

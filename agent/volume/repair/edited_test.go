@@ -37,7 +37,7 @@ func TestIndexCorrectsEditedLog(t *testing.T) {
 
 // After an interruption, a filled gap would no longer show that the log has an old vector of another record.
 func TestOutdatedVectorIsReplacedBeforeGapsAreFilled(t *testing.T) {
-	c := &Check{Collection: chromadb.Collection{Indexed: 100}, index: &hnsw.Index{}, records: recordSet{
+	c := &Check{Indexed: 100, index: &hnsw.Index{}, records: recordSet{
 		"gap":      {stored: 20, inIndex: true},
 		"outdated": {stored: 90, log: write{90, 5}, hasLastWrite: true, inIndex: true, stale: true},
 	}}
@@ -49,7 +49,7 @@ func TestOutdatedVectorIsReplacedBeforeGapsAreFilled(t *testing.T) {
 
 // Both records were added, deleted and added again, and a script has removed the deletions. A replay ignores the second additions.
 func TestLostDeletionIsGap(t *testing.T) {
-	c := &Check{Collection: chromadb.Collection{Indexed: 100}, index: &hnsw.Index{}, records: recordSet{
+	c := &Check{Indexed: 100, index: &hnsw.Index{}, records: recordSet{
 		"added":   {stored: 20, log: write{4, 4}, hasLastWrite: true, inIndex: true, stale: true},
 		"updated": {stored: 90, log: write{90, 5}, hasLastWrite: true, inIndex: true, stale: true},
 	}}

@@ -55,7 +55,7 @@ func TestStoredLog(t *testing.T) {
 	} {
 		t.Run(log.String(), func(t *testing.T) {
 			folder, got := t.TempDir(), map[string]any{}
-			if err := Write(folder, State{Findings: Findings{Log: log}}); err != nil {
+			if err := Write(folder, State{Log: log}); err != nil {
 				t.Fatal(err)
 			}
 			text, err := os.ReadFile(filepath.Join(folder, File))

@@ -110,7 +110,7 @@ func (s State) LastingOn(host Host) Lasting {
 func (s State) ForCopy(copied time.Time) State {
 	origin := s.Origin
 	origin.Copied = copied
-	return State{Origin: origin, Findings: Findings{Log: s.Log.After(DatabaseCopied)}}
+	return State{Origin: origin, Log: s.Log.After(DatabaseCopied)}
 }
 
 // Status of the volume now. Nil: no agent has prepared it.

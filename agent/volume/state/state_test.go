@@ -14,7 +14,7 @@ import (
 func TestPageCacheIsTrusted(t *testing.T) {
 	here, there := Host{Boot: "a", PVC: "1"}, Host{Boot: "b", PVC: "1"}
 	good := func(change func(*State)) State {
-		s := State{Start: Start{Host: here, Prepared: &v1alpha1.VolumeStatus{State: v1alpha1.VolumeIntact}}, Origin: Origin{Record: versions.Record{Starts: 2}}}
+		s := State{Host: here, Prepared: &v1alpha1.VolumeStatus{State: v1alpha1.VolumeIntact}, Record: versions.Record{Starts: 2}}
 		change(&s)
 		return s
 	}
@@ -52,21 +52,19 @@ func january(day int) time.Time { return time.Date(2026, 1, day, 0, 0, 0, 0, tim
 
 func fullState() State {
 	return State{
-		Lasting:  Lasting{Checked: january(1), Erased: &v1alpha1.CompactResult{Request: "1", State: v1alpha1.CompactErased}, BackedUp: january(2), RestartedFor: 7, Receipt: receipt.Parse("V/3/S/P/c")},
-		Origin:   Origin{Record: versions.Record{Starts: 3}, Migration: Migration{Pending: true, Count: 18}, Lineage: "line", Copied: january(3)},
-		Findings: Findings{Suspicion: Suspicion{SuspectVectors: true, WarnUntil: 4}, Log: LogShortened, OnlyInLog: true, CompactionFailure: "failure", CheckAll: true},
-		Start: Start{
-			Host: Host{Boot: "a", PVC: "1"}, KeepLog: true, Tuning: v1alpha1.TuningStandard, FirstStart: 2, ReportedStart: 3, Prepared: &v1alpha1.VolumeStatus{State: v1alpha1.VolumeIntact},
-			Unprotected: "doubt", Stall: &Stall{Collections: []string{"docs"}, Restart: true, Torn: true}, Changed: true, Synced: "digest",
-			Needs: v1alpha1.Needs{Size: 400, FileSystem: 200, Full: true}, Unshrunk: 5,
-		},
+		Checked: january(1), Erased: &v1alpha1.CompactResult{Request: "1", State: v1alpha1.CompactErased}, BackedUp: january(2), RestartedFor: 7, Receipt: receipt.Parse("V/3/S/P/c"),
+		Record: versions.Record{Starts: 3}, Migration: Migration{Pending: true, Count: 18}, Lineage: "line", Copied: january(3),
+		SuspectVectors: true, WarnUntil: 4, Log: LogShortened, OnlyInLog: true, CompactionFailure: "failure", CheckAll: true,
+		Host: Host{Boot: "a", PVC: "1"}, KeepLog: true, Tuning: v1alpha1.TuningStandard, FirstStart: 2, ReportedStart: 3, Prepared: &v1alpha1.VolumeStatus{State: v1alpha1.VolumeIntact},
+		Unprotected: "doubt", Stall: &Stall{Collections: []string{"docs"}, Restart: true, Torn: true}, Changed: true, Synced: "digest",
+		Needs: v1alpha1.Needs{Size: 400, FileSystem: 200, Full: true}, Unshrunk: 5,
 	}
 }
 
 func TestCopyHasOnlyOriginAndHistory(t *testing.T) {
 	want := State{
-		Origin:   Origin{Record: versions.Record{Starts: 3}, Migration: Migration{Pending: true, Count: 18}, Lineage: "line", Copied: january(9)},
-		Findings: Findings{Log: LogCopied},
+		Record: versions.Record{Starts: 3}, Migration: Migration{Pending: true, Count: 18}, Lineage: "line", Copied: january(9),
+		Log: LogCopied,
 	}
 	if diff := cmp.Diff(want, fullState().ForCopy(january(9))); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)

@@ -5,8 +5,9 @@ import (
 	"context"
 	"fmt"
 
+	extv1 "k8s.io/apiextensions-api/pkg/apis/apiextensions/v1"
 	"k8s.io/apiextensions-apiserver/pkg/apis/apiextensions"
-	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	conversion "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	structuralschema "k8s.io/apiextensions-apiserver/pkg/apiserver/schema"
 	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema/cel"
 	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema/cel/model"
@@ -46,7 +47,7 @@ func New(kind definition.Kind) (*Validator, error) {
 	version := crd.Spec.Versions[0]
 
 	props := &apiextensions.JSONSchemaProps{}
-	if err := extv1.Convert_v1_JSONSchemaProps_To_apiextensions_JSONSchemaProps(version.Schema.OpenAPIV3Schema, props, nil); err != nil {
+	if err := conversion.Convert_v1_JSONSchemaProps_To_apiextensions_JSONSchemaProps(version.Schema.OpenAPIV3Schema, props, nil); err != nil {
 		return nil, fmt.Errorf("cannot convert the schema of %s: %w", kind, err)
 	}
 	structural, err := structuralschema.NewStructural(props)
@@ -94,7 +95,7 @@ func (v *Validator) validateCreate(object *unstructured.Unstructured) field.Erro
 		errs = apivalidation.ValidateObjectMetaAccessor(object, v.namespaced, apivalidation.NameIsDNSSubdomain, field.NewPath("metadata"))
 		errs = append(errs, validation.ValidateCustomResource(nil, object.Object, v.values)...)
 	}
-	errs = append(errs, objectmeta.Validate(nil, object.Object, v.structural, false)...)
+	errs = append(errs, objectmeta.Validate(context.Background(), nil, object.Object, v.structural, false)...)
 	errs = append(errs, listtype.ValidateListSetsAndMaps(nil, v.structural, object.Object)...)
 	return v.appendRules(errs, object, nil)
 }
@@ -107,7 +108,7 @@ func (v *Validator) validateUpdate(object, old *unstructured.Unstructured) field
 		errs = apivalidation.ValidateObjectMetaAccessorUpdate(object, old, field.NewPath("metadata"))
 		errs = append(errs, validation.ValidateCustomResourceUpdate(nil, object.Object, old.Object, v.values, validation.WithRatcheting(correlated))...)
 	}
-	errs = append(errs, objectmeta.Validate(nil, object.Object, v.structural, false)...)
+	errs = append(errs, objectmeta.Validate(context.Background(), nil, object.Object, v.structural, false)...)
 	if len(listtype.ValidateListSetsAndMaps(nil, v.structural, old.Object)) == 0 {
 		errs = append(errs, listtype.ValidateListSetsAndMaps(nil, v.structural, object.Object)...)
 	}

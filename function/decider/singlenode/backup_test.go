@@ -27,8 +27,8 @@ func TestBackupReady(t *testing.T) {
 	ended := func(minutes int, phase corev1.PodPhase, message string) corev1.Pod {
 		pod := corev1.Pod{Status: corev1.PodStatus{Phase: phase, ContainerStatuses: []corev1.ContainerStatus{{
 			Name: chroma.ComponentBackup, State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: message}},
-		}}}}
-		pod.CreationTimestamp = *ago(minutes)
+		}}},
+			CreationTimestamp: *ago(minutes)}
 		return pod
 	}
 	const result = `{"snapshot":"abcd","time":"2026-12-18T03:00:05Z","size":120000000,"collections":3,"records":5000}`
@@ -161,7 +161,7 @@ func TestBackupReady(t *testing.T) {
 			}
 			job := batchv1.CronJob{Spec: batchv1.CronJobSpec{Suspend: new(len(tc.suspenders) > 0)}, Status: tc.job}
 			for _, manager := range tc.suspenders {
-				job.ManagedFields = append(job.ManagedFields, metav1.ManagedFieldsEntry{Manager: manager, FieldsV1: &metav1.FieldsV1{Raw: []byte(`{"f:spec":{"f:suspend":{}}}`)}})
+				job.ManagedFields = append(job.ManagedFields, metav1.ManagedFieldsEntry{Manager: manager, FieldsV1: metav1.NewFieldsV1(`{"f:spec":{"f:suspend":{}}}`)})
 			}
 			result, _ := decide(a, job, tc.backups, chroma.VolumeStatus{State: tc.volume, WithoutWAL: tc.withoutWAL})
 			got := append(result.Conditions, reconcile.Condition{})[0]

@@ -68,7 +68,7 @@ func (p *serverPod) findEdit(product chroma.Product, inStatus *ledger.Record) ed
 // webhookEdit is a change of the image by a webhook. If only the digest is left, the version is unknown.
 func (p *serverPod) webhookEdit(observed, sent string) edit {
 	ran := p.versionOf(observed)
-	e := edit{Edit: versioning.Edit{Seen: p.foreignImage(observed, ran)}}
+	e := edit{Seen: p.foreignImage(observed, ran)}
 	e.cause = fmt.Sprintf(
 		"A webhook changed the image to %s at %s.",
 		observed,
@@ -98,7 +98,7 @@ func (p *serverPod) manualEdit(observed, sent string, inStatus *ledger.Record) e
 	if same && !restarted && (inStatus == nil || len(inStatus.Settled) == 0) {
 		return edit{} // The image was changed and set back before the kubelet acted.
 	}
-	e := edit{Edit: versioning.Edit{Manual: !same || restarted, Seen: p.foreignImage(observed, p.versionOf(observed))}}
+	e := edit{Manual: !same || restarted, Seen: p.foreignImage(observed, p.versionOf(observed))}
 	e.Seen.Unstarted = e.Seen.Unstarted || !restarted && p.GetDeletionTimestamp() != nil
 	for _, editor := range p.editors {
 		e.cause = fmt.Sprintf("The field manager %s changed the image to %s at %s.", editor.Manager, observed, editor.Since)

@@ -63,7 +63,7 @@ func exceptions() map[string]exception {
 func TestEachFieldReplacesThePod(t *testing.T) {
 	unused := exceptions()
 	eachField(reflect.TypeFor[chroma.ChromaSpec](), nil, "", func(path string, indexes []int) {
-		want := exception{effect: effect{Replaces: true, GoesBack: true}}
+		want := exception{Replaces: true, GoesBack: true}
 		for name, excepted := range exceptions() {
 			if name == path || strings.HasSuffix(name, ".") && strings.HasPrefix(path, name) {
 				want = excepted

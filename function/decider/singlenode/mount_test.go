@@ -44,7 +44,7 @@ func TestMountState(t *testing.T) {
 		"KubeletBacksOff":   {waited: time.Hour, secrets: ages{tokens: 125 * time.Second}},
 		"SecretDidNotHelp":  {waited: time.Hour, secrets: ages{tokens: 4 * time.Minute}, want: unmounted},
 	} {
-		pod := observedPod(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: born()}})
+		pod := observedPod(&corev1.Pod{CreationTimestamp: born()})
 		pod.Status = corev1.PodStatus{Phase: tc.phase, Conditions: []corev1.PodCondition{{
 			Type: corev1.PodReadyToStartContainers, Status: corev1.ConditionFalse, LastTransitionTime: metav1.NewTime(now.Add(-tc.waited)),
 		}}}

@@ -33,7 +33,7 @@ func TestTTLOfStoppingPod(t *testing.T) {
 			if tc.grace != nil {
 				end = end.Add(time.Duration(*tc.grace) * time.Second)
 			}
-			pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{DeletionTimestamp: new(metav1.NewTime(end)), DeletionGracePeriodSeconds: tc.grace}}
+			pod := &corev1.Pod{DeletionTimestamp: new(metav1.NewTime(end)), DeletionGracePeriodSeconds: tc.grace}
 			if got := ttlOfEnd(now, pod); got != tc.want {
 				t.Errorf("\n%s\nttlOfEnd(...): want %s, got %s", tc.reason, tc.want, got)
 			}

@@ -149,9 +149,9 @@ func TestProtectionIsPromisedOnlyIfTrue(t *testing.T) {
 			}
 			a := assessment{world: worldOf(nil, chroma.ChromaStatus{})}
 			a.settings, a.pod = parsed, observedPod(&corev1.Pod{
-				ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{}},
-				Spec:       corev1.PodSpec{InitContainers: []corev1.Container{{Name: objects.Prepare}}, Containers: []corev1.Container{{Name: objects.Container}}},
-				Status:     corev1.PodStatus{InitContainerStatuses: []corev1.ContainerStatus{endedWith(objects.Prepare, 1, tc.report)}},
+				Annotations: map[string]string{},
+				Spec:        corev1.PodSpec{InitContainers: []corev1.Container{{Name: objects.Prepare}}, Containers: []corev1.Container{{Name: objects.Container}}},
+				Status:      corev1.PodStatus{InitContainerStatuses: []corev1.ContainerStatus{endedWith(objects.Prepare, 1, tc.report)}},
 			})
 			prepared(repository+":1.5.9", chroma.ProductChroma)(&a)
 			if tc.change != nil {

@@ -5,7 +5,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
 
@@ -16,7 +15,7 @@ import (
 
 // A container that restarts reads the ConfigMap again, so its content must not change while the Pod runs.
 func TestConfigMapStaysWhileItsPodStays(t *testing.T) {
-	noted := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{chroma.AnnotationConfig: "started"}}}
+	noted := &corev1.Pod{Annotations: map[string]string{chroma.AnnotationConfig: "started"}}
 	cases := map[string]struct {
 		reason  string
 		pod     *corev1.Pod
@@ -35,7 +34,7 @@ func TestConfigMapStaysWhileItsPodStays(t *testing.T) {
 			if tc.missing {
 				in.Observed = nil
 			}
-			a := assessment{world: world{State: protocol.Observe(in), chroma: &chroma.Chroma{}, pod: observedPod(tc.pod)}, config: "spec"}
+			a := assessment{State: protocol.Observe(in), chroma: &chroma.Chroma{}, pod: observedPod(tc.pod), config: "spec"}
 			got := ""
 			if manifest, applied := a.configMap(decision{pod: podPlan{updateConfig: tc.update}}).Manifest.(*applycorev1.ConfigMapApplyConfiguration); applied {
 				got = manifest.Data[objects.ConfigKey]

@@ -137,9 +137,9 @@ func (a assessment) lastReadyBlueprint(fallsBack bool) (blueprint, bool) {
 	}
 	spec := withPodFields(a.chroma.Spec, last)
 	return blueprint{
-			spec: &spec,
-		}, objects.UserHash(&spec, spec.Image) != a.userHash() ||
-			!spec.PodMetadata.OrEmpty().Equal(a.chroma.Spec.PodMetadata.OrEmpty())
+		spec: &spec,
+	}, objects.UserHash(&spec, spec.Image) != a.userHash() ||
+		!spec.PodMetadata.OrEmpty().Equal(a.chroma.Spec.PodMetadata.OrEmpty())
 }
 
 // withPodFields of another spec: the fields that go back when the API server refuses a Pod. All others stay as the user

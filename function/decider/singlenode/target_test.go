@@ -6,7 +6,6 @@ import (
 
 	gocmp "github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/decider/singlenode/objects"
@@ -40,9 +39,9 @@ func askedFor(t *testing.T, image string, change func(*world)) assessment {
 
 func withPodOf(image string) func(*world) {
 	return func(w *world) {
-		w.pod = observedPod(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{
+		w.pod = observedPod(&corev1.Pod{Annotations: map[string]string{
 			chroma.AnnotationWantedImage: image, chroma.AnnotationUserHash: objects.UserHash(&w.chroma.Spec, image),
-		}}})
+		}})
 	}
 }
 

@@ -21,7 +21,7 @@ func TestEvidenceOfStart(t *testing.T) {
 	opened := ledger.Record{PVCUID: "pvc", Schema: ledger.Schema}.Raise(versionIn(t, readyImage))
 	nodeIs := func(ready corev1.ConditionStatus) func(*world) {
 		return func(w *world) {
-			node := corev1.Node{TypeMeta: metav1.TypeMeta{Kind: "Node"}, ObjectMeta: metav1.ObjectMeta{Name: "node"}}
+			node := corev1.Node{Kind: "Node", Name: "node"}
 			node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: ready}}
 			found := []*unstructured.Unstructured{reconcile.Convert[unstructured.Unstructured](node)}
 			w.pod.Spec.NodeName, w.answers = "node", map[string]reconcile.Found{askNode: {Answered: true, Objects: found}}

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"maps"
 
-	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	apiextensionsv1 "k8s.io/apiextensions-api/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
@@ -64,7 +64,7 @@ func Build(vor *valdv1.ValdOperatorRelease, with config.Config, template map[str
 	}
 
 	// What all entries have in common is built and merged once, and what all clusters of an entry have, once for each.
-	c := computation{vald: &vor.Spec.VectorEngine.Vald, namespace: vor.GetNamespace(), config: with}
+	c := newComputation(vor, with)
 	base = release.Overlay(release.Overlay(nil, base), map[string]any{"spec": c.shared()}) //nolint:goconst // A key of a manifest is written where it stands.
 	base["spec"] = map[string]any(withSaves(values.Of(base), values.Of(overlay), c.vald.Indexer.SaveDuration))
 	computesVolume := c.vald.Agent.PersistentVolume != nil && values.Of(overlay).At(volumeSizePath) == nil

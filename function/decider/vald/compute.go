@@ -16,11 +16,19 @@ type computation struct {
 	vald      *valdv1.Vald
 	namespace string
 	config    config.Config
+	// placements are by pool. All entries share them.
+	placements map[string]placement
+}
+
+func newComputation(vor *valdv1.ValdOperatorRelease, with config.Config) computation {
+	c := computation{vald: &vor.Spec.VectorEngine.Vald, namespace: vor.GetNamespace(), config: with}
+	c.placements = map[string]placement{valdv1.PoolGeneral: c.placement(valdv1.PoolGeneral), valdv1.PoolAgent: c.placement(valdv1.PoolAgent)}
+	return c
 }
 
 // shared is the part of spec that all entries have in common.
 func (c computation) shared() map[string]any {
-	general := c.placement(valdv1.PoolGeneral)
+	general := c.placements[valdv1.PoolGeneral]
 	return map[string]any{
 		"defaults":   map[string]any{"logging": c.logging("")},
 		"agent":      c.agent(),
@@ -43,7 +51,7 @@ func (c computation) entry(entry valdv1.Infrastructure, capability Capability) m
 			"limits":   map[string]any{"cpu": size.CPULimit},
 		},
 	}
-	c.placement(c.agentPool(entry, capability)).on(agent)
+	c.placements[c.agentPool(entry, capability)].on(agent)
 	if size.Volume != "" {
 		agent["persistentVolume"] = map[string]any{"size": size.Volume}
 	}

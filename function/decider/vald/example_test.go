@@ -1,16 +1,14 @@
 package vald
 
 import (
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 )
 
 // example has one cluster, a pool for the agents, volumes and an Ingress, with the defaults of the API.
 func example() *valdv1.ValdOperatorRelease {
 	return &valdv1.ValdOperatorRelease{
-		TypeMeta:   metav1.TypeMeta{APIVersion: "vald.vdaas.org/v1", Kind: "ValdOperatorRelease"},
-		ObjectMeta: metav1.ObjectMeta{Name: "my-vor", Namespace: "vald", Generation: 1},
+		APIVersion: "vald.vdaas.org/v1", Kind: "ValdOperatorRelease",
+		Name: "my-vor", Namespace: "vald", Generation: 1,
 		Spec: valdv1.ValdOperatorReleaseSpec{
 			Infrastructure: []valdv1.Infrastructure{{
 				Role: "green", Type: "kind", Active: true,

@@ -13,7 +13,7 @@ import (
 
 func TestExitCodeTellsDamage(t *testing.T) {
 	for code, want := range map[int32]bool{1: false, int32(report.CodeDamaged): true} {
-		pod := corev1.Pod{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.Now()}}
+		pod := corev1.Pod{CreationTimestamp: metav1.Now()}
 		ended := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: code, Message: "any words"}}
 		pod.Status = corev1.PodStatus{
 			Phase: corev1.PodFailed, ContainerStatuses: []corev1.ContainerStatus{{Name: chroma.ComponentBackup, State: ended}},

@@ -31,7 +31,7 @@ func (b Backup) podLabels() map[string]string {
 // desiredDeployment does not use the strategy Recreate, which would wait for a Pod on a lost Node.
 func (b Backup) desiredDeployment(template corev1.PodTemplateSpec) *applyappsv1.DeploymentApplyConfiguration {
 	rollout := applyappsv1.RollingUpdateDeployment().
-		WithMaxSurge(intstr.FromInt(0)).WithMaxUnavailable(intstr.FromInt(1))
+		WithMaxSurge(intstr.FromInt32(0)).WithMaxUnavailable(intstr.FromInt32(1))
 	return applyappsv1.Deployment(b.name(), b.Full.Namespace).
 		WithLabels(workload.Labels(b.Full.Name)).
 		WithSpec(applyappsv1.DeploymentSpec().
@@ -63,7 +63,7 @@ func (b Backup) Template(server backup.Server, rules admission.Rules) corev1.Pod
 	steps.Name = chroma.ContainerContinuous
 	steps.Args = arguments.Write(&arguments.Continuous{Backup: command, Interval: new(b.interval())})
 	steps.ReadinessProbe = &corev1.Probe{PeriodSeconds: 5, TimeoutSeconds: 5, FailureThreshold: 2}
-	steps.ReadinessProbe.HTTPGet = &corev1.HTTPGetAction{Path: report.PathCurrent, Port: intstr.FromInt(report.Port)}
+	steps.ReadinessProbe.HTTPGet = &corev1.HTTPGetAction{Path: report.PathCurrent, Port: intstr.FromInt32(report.Port)}
 	pod.Containers = []corev1.Container{steps, {
 		Name: chroma.ContainerAnnounce, Image: steps.Image, Command: steps.Command, SecurityContext: steps.SecurityContext,
 		Args:         arguments.Write(&arguments.Announce{Folder: workload.JobFolder}),

@@ -29,14 +29,14 @@ func TestGatewayPod(t *testing.T) {
 		Affinity: &corev1.Affinity{NodeAffinity: nodes, PodAntiAffinity: &corev1.PodAntiAffinity{}}, PriorityClassName: "high", ServiceAccountName: "chroma",
 		Config:           &chroma.Config{CORSAllowOrigins: []string{"https://a.example", "not *", "https://$(b).example"}},
 		ImagePullSecrets: []chroma.SecretReference{{Name: "both"}, {Name: "server"}},
-		PodMetadata:      &chroma.PodMetadata{Metadata: chroma.Metadata{Annotations: map[string]string{"of": "server"}}},
+		PodMetadata:      &chroma.PodMetadata{Annotations: map[string]string{"of": "server"}},
 	}
 	pod := reconcile.Convert[corev1.PodTemplateSpec](Deployment{
 		Name: "demo", Namespace: "vectors", Server: server, Access: &chroma.Access{TokensSecret: chroma.SecretReference{Name: "tokens"}},
 		Agent: settings.Agent{Image: "agent:1", PullSecrets: []string{"both", "agent"}},
 		Spec: chroma.Gateway{
 			HoldTimeout: &metav1.Duration{Duration: 5 * time.Minute},
-			PodMetadata: &chroma.PodMetadata{Metadata: chroma.Metadata{Annotations: map[string]string{"mesh": "off"}}},
+			PodMetadata: &chroma.PodMetadata{Annotations: map[string]string{"mesh": "off"}},
 		},
 	}.Template())
 	evaluator, err := policy.NewEvaluator(policy.DefaultChecks(), nil)

@@ -53,6 +53,6 @@ func admit(pods map[string]string) *applynetworkingv1.NetworkPolicyIngressRuleAp
 }
 
 // PolicyPort returns a TCP port of a NetworkPolicy.
-func PolicyPort(number int) *applynetworkingv1.NetworkPolicyPortApplyConfiguration {
-	return applynetworkingv1.NetworkPolicyPort().WithProtocol(corev1.ProtocolTCP).WithPort(intstr.FromInt(number))
+func PolicyPort(number int32) *applynetworkingv1.NetworkPolicyPortApplyConfiguration {
+	return applynetworkingv1.NetworkPolicyPort().WithProtocol(corev1.ProtocolTCP).WithPort(intstr.FromInt32(number))
 }

@@ -30,9 +30,9 @@ func TestNetworkPolicy(t *testing.T) {
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructuredWithValidation(content, got, true); err != nil {
 		t.Fatal(err)
 	}
-	ports := func(numbers ...int) (out []networkingv1.NetworkPolicyPort) {
+	ports := func(numbers ...int32) (out []networkingv1.NetworkPolicyPort) {
 		for _, number := range numbers {
-			out = append(out, networkingv1.NetworkPolicyPort{Protocol: new(corev1.ProtocolTCP), Port: new(intstr.FromInt(number))})
+			out = append(out, networkingv1.NetworkPolicyPort{Protocol: new(corev1.ProtocolTCP), Port: new(intstr.FromInt32(number))})
 		}
 		return out
 	}

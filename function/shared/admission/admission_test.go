@@ -6,7 +6,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 )
 
@@ -28,7 +27,7 @@ func podOf(containers ...corev1.Container) corev1.Pod {
 }
 
 func quotaOf(hard, used corev1.ResourceList) Rules {
-	return Rules{Quotas: []corev1.ResourceQuota{{ObjectMeta: metav1.ObjectMeta{Name: "team"}, Status: corev1.ResourceQuotaStatus{Hard: hard, Used: used}}}}
+	return Rules{Quotas: []corev1.ResourceQuota{{Name: "team", Status: corev1.ResourceQuotaStatus{Hard: hard, Used: used}}}}
 }
 
 func scoped(scope corev1.ResourceQuotaScope, operator corev1.ScopeSelectorOperator, values ...string) Rules {
@@ -40,7 +39,7 @@ func scoped(scope corev1.ResourceQuotaScope, operator corev1.ScopeSelectorOperat
 }
 
 func limitsOf(item corev1.LimitRangeItem) Rules {
-	return Rules{Limits: []corev1.LimitRange{{ObjectMeta: metav1.ObjectMeta{Name: "team"}, Spec: corev1.LimitRangeSpec{Limits: []corev1.LimitRangeItem{item}}}}}
+	return Rules{Limits: []corev1.LimitRange{{Name: "team", Spec: corev1.LimitRangeSpec{Limits: []corev1.LimitRangeItem{item}}}}}
 }
 
 func TestJudge(t *testing.T) {

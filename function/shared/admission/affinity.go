@@ -4,9 +4,9 @@ import (
 	"errors"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/validate/content"
 	metav1validation "k8s.io/apimachinery/pkg/apis/meta/v1/validation"
 	utilerrors "k8s.io/apimachinery/pkg/util/errors"
-	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 	"k8s.io/utils/ptr"
@@ -58,7 +58,7 @@ func validatePodTerm(term corev1.PodAffinityTerm, path *field.Path) field.ErrorL
 	var options metav1validation.LabelSelectorValidationOptions
 	problems := metav1validation.ValidateLabelSelector(term.LabelSelector, options, path.Child("labelSelector"))
 	problems = append(problems, metav1validation.ValidateLabelSelector(term.NamespaceSelector, options, path.Child("namespaceSelector"))...)
-	if len(validation.IsQualifiedName(term.TopologyKey)) > 0 {
+	if len(content.IsLabelKey(term.TopologyKey)) > 0 {
 		problems = append(problems, field.Invalid(path.Child("topologyKey"), term.TopologyKey, "must be a label of nodes, like kubernetes.io/hostname"))
 	}
 	return problems

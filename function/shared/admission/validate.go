@@ -7,6 +7,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/apimachinery/pkg/api/validate/content"
 	metav1validation "k8s.io/apimachinery/pkg/apis/meta/v1/validation"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
@@ -39,14 +40,14 @@ func ValidatePod(spec chroma.ChromaSpec) field.ErrorList {
 func validateToleration(toleration corev1.Toleration, path *field.Path) field.ErrorList {
 	var problems field.ErrorList
 	if toleration.Key != "" {
-		problems = append(problems, InvalidWhere(validation.IsQualifiedName(toleration.Key), path.Child("key"), toleration.Key)...)
+		problems = append(problems, InvalidWhere(content.IsLabelKey(toleration.Key), path.Child("key"), toleration.Key)...)
 	}
 	switch toleration.Operator {
 	case corev1.TolerationOpEqual, "":
 		if toleration.Key == "" {
 			problems = append(problems, field.Invalid(path.Child("operator"), toleration.Operator, "must be Exists when the key is empty"))
 		}
-		problems = append(problems, InvalidWhere(validation.IsValidLabelValue(toleration.Value), path.Child("value"), toleration.Value)...)
+		problems = append(problems, InvalidWhere(content.IsLabelValue(toleration.Value), path.Child("value"), toleration.Value)...)
 	case corev1.TolerationOpExists:
 		if toleration.Value != "" {
 			problems = append(problems, field.Invalid(path.Child("value"), toleration.Value, "must be empty with operator Exists"))
@@ -94,7 +95,7 @@ func validateResource(name corev1.ResourceName, quantity resource.Quantity, path
 	switch {
 	case name == corev1.ResourceCPU, name == corev1.ResourceMemory, name == corev1.ResourceEphemeralStorage, hugePages(name):
 	case strings.Contains(string(name), "/"):
-		problems = InvalidWhere(validation.IsQualifiedName(string(name)), path, string(name))
+		problems = InvalidWhere(content.IsLabelKey(string(name)), path, string(name))
 		if extended(name) && quantity.MilliValue()%1000 != 0 {
 			problems = append(problems, field.Invalid(path, quantity.String(), "must be a whole number"))
 		}

@@ -79,8 +79,11 @@ func without(content map[string]any, key string, parents ...string) map[string]a
 	out := maps.Clone(content)
 	if len(parents) == 0 {
 		delete(out, key)
-	} else if child, ok := content[parents[0]].(map[string]any); ok {
-		out[parents[0]] = without(child, key, parents[1:]...)
+		return out
+	}
+	parent, rest := parents[0], parents[1:] //nolint:gosec // The slice is not empty here.
+	if child, ok := content[parent].(map[string]any); ok {
+		out[parent] = without(child, key, rest...)
 	}
 	return out
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/transfer"
 )
 
-var docs = transfer.Collection{Path: transfer.Path{Tenant: "acme", Database: "shop", Name: "docs"}}
+var docs = transfer.Collection{Tenant: "acme", Database: "shop", Name: "docs"}
 
 func sample() []transfer.Record {
 	return []transfer.Record{
@@ -88,6 +88,16 @@ func TestDamageIsFound(t *testing.T) {
 	}
 }
 
+func TestLineKeepsTheBytesOfMetadata(t *testing.T) {
+	for _, value := range []string{"\"\u2028\u2029\"", `"\u2028"`, `"<&>"`, `"\u00e4\/"`, `"\ud800"`, `1.0`, `9223372036854775807`} {
+		written := &bytes.Buffer{}
+		err := writeLine(written, lineOf(transfer.Record{ID: "a", Vector: []float32{1}, Metadata: transfer.Metadata{"z": []byte(value), "b": []byte("1")}}))
+		if diff := cmp.Diff(`{"id":"a","vector":"AACAPw==","metadata":{"b":1,"z":`+value+"}}\n", written.String()); diff != "" || err != nil {
+			t.Errorf("%v: -want, +got:\n%s", err, diff)
+		}
+	}
+}
+
 func FuzzLine(f *testing.F) {
 	f.Add([]byte(`{"id":"a","vector":"AACAPw==","document":"","metadata":{"a":[1.0]}}`))
 	f.Add([]byte(`{"vector":"AACAPw==", "id":"\u00e4"}`))
@@ -98,7 +108,7 @@ func FuzzLine(f *testing.F) {
 			return
 		}
 		written := &bytes.Buffer{}
-		if err := newEncoder(written).Encode(lineOf(record)); err != nil {
+		if err := writeLine(written, lineOf(record)); err != nil {
 			t.Fatal(err)
 		}
 		again, err := parseLine(written.Bytes())

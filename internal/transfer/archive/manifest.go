@@ -91,7 +91,7 @@ func (m manifest) write(folder string) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(newEncoder(file).Encode(m), file.Close())
+	return errors.Join(writeLine(file, m), file.Close())
 }
 
 // MarkSuspect marks all collections of a saved archive. It is for a cause that shows only after they were read.

@@ -5,6 +5,8 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"errors"
 	"fmt"
 	"io"
@@ -54,10 +56,10 @@ func idIn(text []byte) (id string, err error) {
 	return record.ID, err
 }
 
-func newEncoder(to io.Writer) *json.Encoder {
-	encoder := json.NewEncoder(to)
-	encoder.SetEscapeHTML(false)
-	return encoder
+// writeLine of JSON. Values of metadata keep their bytes, which a backup compares: an encoder of version 1 would escape U+2028.
+func writeLine(to io.Writer, value any) error {
+	encoder := jsontext.NewEncoder(to, json.DefaultOptionsV1(), jsontext.EscapeForHTML(false), jsontext.EscapeForJS(false))
+	return jsonv2.MarshalEncode(encoder, value) //nolint:wrapcheck // The callers name the file or the record.
 }
 
 // records are the open file of a collection.

@@ -98,7 +98,7 @@ func (w *writer) Add(_ context.Context, all []transfer.Record) error {
 			return transfer.RecordError{Cause: errors.New("its ID is not UTF-8")}
 		}
 		text := &bytes.Buffer{}
-		if err := newEncoder(text).Encode(lineOf(record)); err != nil {
+		if err := writeLine(text, lineOf(record)); err != nil {
 			return transfer.RecordError{Cause: err}
 		}
 		if _, err := w.file.WriteAt(text.Bytes(), w.size()); err != nil {

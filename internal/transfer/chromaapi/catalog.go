@@ -28,7 +28,7 @@ type described struct {
 
 func (d described) in(tenant, database string) transfer.Collection {
 	return transfer.Collection{
-		Path: transfer.Path{Tenant: tenant, Database: database, Name: d.Name}, ID: d.ID, Dimension: d.Dimension,
+		Tenant: tenant, Database: database, Name: d.Name, ID: d.ID, Dimension: d.Dimension,
 		Metadata: d.Metadata, Configuration: d.Configuration, Schema: d.Schema,
 	}
 }

@@ -90,7 +90,7 @@ func (f Forks) Read(ctx context.Context, collection transfer.Collection) (transf
 	}
 	fork.ID = answer.ID
 	beating, stop := context.WithCancel(ctx)
-	reader := &forkReader{records: records{server: f.Server, path: pathByID(fork), can: can}, forks: f, fork: fork.Path, stop: stop}
+	reader := &forkReader{server: f.Server, path: pathByID(fork), can: can, forks: f, fork: fork.Path, stop: stop}
 	reader.beats.Go(func() { f.beat(beating, fork) })
 	return reader, nil
 }

@@ -36,7 +36,7 @@ func TestAdmit(t *testing.T) {
 		"OtherSchema":          {can: vectura, wanted: sparse, existing: `{}`, change: "keeps its own schema"},
 	} {
 		parse := func(text string) *transfer.Collection {
-			collection := &transfer.Collection{Path: transfer.Path{Tenant: "acme", Database: "shop", Name: "docs"}}
+			collection := &transfer.Collection{Tenant: "acme", Database: "shop", Name: "docs"}
 			if json.Unmarshal([]byte(text), collection) != nil {
 				return nil
 			}

@@ -56,7 +56,7 @@ func TestCatalogDescribesIndex(t *testing.T) {
 	got, err := v.store().Catalog(t.Context(), transfer.Selection{})
 	v.must(err)
 	want := transfer.Catalog{AllTenants: true, Collections: []transfer.Collection{{
-		Path: transfer.Path{Name: "vectors"}, Dimension: 5, Configuration: []byte(`{"distanceType":"normalizedcosine","objectType":"float16"}`),
+		Name: "vectors", Dimension: 5, Configuration: []byte(`{"distanceType":"normalizedcosine","objectType":"float16"}`),
 	}}}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)

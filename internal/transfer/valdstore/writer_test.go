@@ -239,7 +239,7 @@ func TestAddNamesWhatIndexingWouldLose(t *testing.T) {
 func TestAdmit(t *testing.T) {
 	const foreign = "Vald can only hold the vectors of a Vald. Choose a Chroma as the target."
 	collection := func(dimension int, configuration string) transfer.Collection {
-		return transfer.Collection{Path: transfer.Path{Name: Collection}, Dimension: dimension, Configuration: []byte(configuration)}
+		return transfer.Collection{Name: Collection, Dimension: dimension, Configuration: []byte(configuration)}
 	}
 	const own = `{"distanceType":"normalizedcosine","objectType":"float16"}`
 	ofChroma := collection(3, own)

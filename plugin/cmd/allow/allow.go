@@ -47,7 +47,7 @@ type options struct {
 }
 
 func newPermission(f factory.Factory, name, short string, keys ...string) *cobra.Command {
-	o := &options{Options: change.Options{Factory: f}, keys: keys}
+	o := &options{Factory: f, keys: keys}
 	command := o.Command(&cobra.Command{
 		Use:   name + " NAME",
 		Short: short,

@@ -14,7 +14,7 @@ import (
 )
 
 func newDataChange(f factory.Factory) *cobra.Command {
-	o := &options{Options: change.Options{Factory: f}, keys: []string{chroma.AnnotationAllowDataChange}}
+	o := &options{Factory: f, keys: []string{chroma.AnnotationAllowDataChange}}
 	var from, to string
 	command := o.Command(&cobra.Command{
 		Use:   "data-change NAME",

@@ -20,7 +20,7 @@ type untestedOptions struct {
 }
 
 func newUntestedUpgrade(f factory.Factory) *cobra.Command {
-	o := &untestedOptions{options: options{Options: change.Options{Factory: f}, keys: []string{chroma.AnnotationAllowUntestedUpgrade}}}
+	o := &untestedOptions{Factory: f, keys: []string{chroma.AnnotationAllowUntestedUpgrade}}
 	command := o.Command(&cobra.Command{
 		Use:   "untested-upgrade NAME",
 		Short: "Allow one version of VecturaDB that was never tested on the data",

@@ -51,7 +51,7 @@ The command writes the annotation ` + valdv1.AnnotationDisposableData + `.`,
 type valdDecision func(*options, *live.View) (change.Action, error)
 
 func valdCommand(f factory.Factory, key string, decide valdDecision, command *cobra.Command) *cobra.Command {
-	o := &options{Options: change.Options{Factory: f}, keys: []string{key}}
+	o := &options{Factory: f, keys: []string{key}}
 	command.Args = factory.Arguments(1, 1, "a name")
 	command.RunE = func(command *cobra.Command, args []string) error {
 		return o.Run(command.Context(), func(ctx context.Context) (action change.Action, err error) {

@@ -35,7 +35,7 @@ type options struct {
 
 // New command: a restart that gives space back and erases deleted data.
 func New(f factory.Factory) *cobra.Command {
-	o := &options{Options: change.Options{Factory: f, Follow: true}}
+	o := &options{Factory: f, Follow: true}
 	command := o.Command(&cobra.Command{
 		Use:   "compact NAME",
 		Short: "Give space back, and erase deleted data of a single-node Chroma",

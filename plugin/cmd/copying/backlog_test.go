@@ -13,10 +13,10 @@ func TestBacklogSaysWhenToPause(t *testing.T) {
 		other   transfer.CollectionReport
 		want    string
 	}{
-		"Short":       {true, transfer.CollectionReport{Backlog: new(999), Counts: transfer.Counts{Missing: 5000}}, "pause them now"},
+		"Short":       {true, transfer.CollectionReport{Backlog: new(999), Missing: 5000}, "pause them now"},
 		"Long":        {true, transfer.CollectionReport{Backlog: new(1000)}, "do not pause them yet"},
-		"DryRun":      {false, transfer.CollectionReport{Counts: transfer.Counts{Different: 999}}, "pause them now"},
-		"MuchToWrite": {false, transfer.CollectionReport{Counts: transfer.Counts{Missing: 1000}}, "copy once more before"},
+		"DryRun":      {false, transfer.CollectionReport{Different: 999}, "pause them now"},
+		"MuchToWrite": {false, transfer.CollectionReport{Missing: 1000}, "copy once more before"},
 		"Failed":      {true, transfer.CollectionReport{Error: "lost"}, `has 5 writes, in "books".`},
 	} {
 		books := transfer.CollectionReport{Target: transfer.Path{Name: "books"}, Backlog: new(5)}

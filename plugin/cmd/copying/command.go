@@ -31,7 +31,7 @@ type options struct {
 
 // New command.
 func New(f factory.Factory) *cobra.Command {
-	o := &options{Options: change.Options{Factory: f}, source: &side{role: roleSource}, target: &side{role: "target"}}
+	o := &options{Factory: f, source: &side{role: roleSource}, target: &side{role: "target"}}
 	command := &cobra.Command{
 		Use:   "copy SOURCE TARGET",
 		Short: "Copy records between two Chromas or two Valds, and verify them",

@@ -33,7 +33,7 @@ type options struct {
 
 // New command.
 func New(f factory.Factory) *cobra.Command {
-	o := &options{Options: change.Options{Factory: f}}
+	o := &options{Factory: f}
 	command := &cobra.Command{
 		Use:   "create NAME",
 		Short: "Print or apply the manifest of a new Chroma",

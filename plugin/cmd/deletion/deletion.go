@@ -27,7 +27,7 @@ type options struct {
 
 // New command.
 func New(f factory.Factory) *cobra.Command {
-	o := &options{Options: change.Options{Factory: f}}
+	o := &options{Factory: f}
 	command := &cobra.Command{
 		Use:   "delete NAME --keep-data|--delete-data",
 		Short: "Delete a Chroma, and keep or delete its data",

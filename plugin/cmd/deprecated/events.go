@@ -28,7 +28,7 @@ type eventsOptions struct {
 }
 
 func newEvents(f factory.Factory) *cobra.Command {
-	o := &eventsOptions{watchable: watchable{factory: f}, printed: map[v1.Event]bool{}}
+	o := &eventsOptions{factory: f, printed: map[v1.Event]bool{}}
 	return o.command("events", "Print the events of an object and of its parts, oldest first.", o.run)
 }
 

@@ -22,7 +22,7 @@ type declareOptions struct {
 
 // NewDeclare command. With force, it also writes a declaration that the function ignores.
 func NewDeclare(f factory.Factory, force *bool) *cobra.Command {
-	o := &declareOptions{Options: change.Options{Factory: f}, force: force}
+	o := &declareOptions{Factory: f, force: force}
 	command := o.Command(&cobra.Command{
 		Use:   "declare NAME --version VERSION",
 		Short: "Declare the highest version that has run on the data",

@@ -34,7 +34,7 @@ type options struct {
 
 // New command.
 func New(f factory.Factory) *cobra.Command {
-	o := &options{Options: change.Options{Factory: f}}
+	o := &options{Factory: f}
 	command := &cobra.Command{
 		Use:   "install",
 		Short: "Print or apply the manifests of an installation",

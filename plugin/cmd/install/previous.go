@@ -1,7 +1,6 @@
 package install
 
 import (
-	"bytes"
 	"context"
 	"maps"
 	"slices"
@@ -92,6 +91,6 @@ func hasOurPullSecrets(of *unstructured.Unstructured) bool {
 	secrets, _, _ := unstructured.NestedSlice(of.Object, "spec", "packagePullSecrets")
 	return len(secrets) > 0 && slices.ContainsFunc(of.GetManagedFields(), func(entry metav1.ManagedFieldsEntry) bool {
 		return entry.Manager == cluster.ManifestManager && entry.FieldsV1 != nil &&
-			bytes.Contains(entry.FieldsV1.Raw, []byte(`"f:packagePullSecrets"`))
+			strings.Contains(entry.FieldsV1.GetRawString(), `"f:packagePullSecrets"`)
 	})
 }

@@ -35,7 +35,7 @@ type options struct {
 
 // New command: a restart with a full check of the volume.
 func New(f factory.Factory) *cobra.Command {
-	o := &options{Options: change.Options{Factory: f, Follow: true}}
+	o := &options{Factory: f, Follow: true}
 	command := o.Command(&cobra.Command{
 		Use:   "repair NAME",
 		Short: "Check all data of a single-node Chroma, and rebuild damaged indexes",

@@ -36,7 +36,7 @@ type options struct {
 
 // New command.
 func New(f factory.Factory) *cobra.Command {
-	o := &options{Options: change.Options{Factory: f}}
+	o := &options{Factory: f}
 	command := &cobra.Command{
 		Use:   "restore [SNAPSHOT | --at TIME] {--name|--into} NAME",
 		Short: "Restore a backup as a new Chroma, or into a Chroma or Vald",

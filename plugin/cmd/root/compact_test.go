@@ -63,7 +63,7 @@ func TestCompact(t *testing.T) {
 	writtenBy := func(manager string) func(*fixture.Server) {
 		return estimated(requested("1"), compacted(map[string]any{"request": "1", "state": "Erased"}), func(s *fixture.Server) {
 			s.Edit("Chroma", "demo", func(u *unstructured.Unstructured) {
-				fields := &metav1.FieldsV1{Raw: []byte(`{"f:metadata":{"f:annotations":{"f:` + chroma.AnnotationCompact + `":{}}}}`)}
+				fields := metav1.NewFieldsV1(`{"f:metadata":{"f:annotations":{"f:` + chroma.AnnotationCompact + `":{}}}}`)
 				u.SetManagedFields([]metav1.ManagedFieldsEntry{{Manager: manager, Operation: "Apply", FieldsType: "FieldsV1", FieldsV1: fields}})
 			})
 		})

@@ -22,7 +22,7 @@ func logOfCopy(applied bool, one transfer.CollectionReport) string {
 	return "comparing books: 0 of 2000 records\n" + string(line) + "\n"
 }
 
-var copied = logOfCopy(true, transfer.CollectionReport{New: true, Searches: transfer.SearchesSame, Changes: []string{"The index changes from HNSW to SPANN."}, Counts: transfer.Counts{Records: 2000, Missing: 2000, Written: 2000}})
+var copied = logOfCopy(true, transfer.CollectionReport{New: true, Searches: transfer.SearchesSame, Changes: []string{"The index changes from HNSW to SPANN."}, Records: 2000, Missing: 2000, Written: 2000})
 
 func TestCopyJob(t *testing.T) {
 	const far = "https://demo-rw.old.svc:8000"
@@ -43,12 +43,12 @@ func TestCopyJob(t *testing.T) {
 			"--rename-key $ref=ref --only-missing --delete --yes --dry-run --target-token-secret old:CHROMA_HOST -o yaml", "result: Compared", exit.Fine, &ending{log: logOfCopy(false, transfer.CollectionReport{})}),
 		"TwoURLs": of("No Chroma tells the image.", far+" http://chroma.example.org --agent-image example.org/agent", "verified", exit.Fine, &ending{log: copied}),
 		"NeedsYes": of("The Job cannot ask.", far+" demo", "use --yes", exit.Usage, &ending{code: 3, message: "it needs --yes", log: logOfCopy(false, transfer.CollectionReport{
-			Counts: transfer.Counts{Records: 9, Different: 7}, Examples: transfer.Examples{Different: []string{"a", "b\x1b[2J"}},
+			Records: 9, Different: 7, Examples: transfer.Examples{Different: []string{"a", "b\x1b[2J"}},
 		})}),
 		"Refused": of("The target lacks a feature.", far+" demo", "refused: It has sparse vectors.", exit.Refused,
 			&ending{code: 3, message: "refused", log: logOfCopy(false, transfer.CollectionReport{New: true, Refusal: "It has sparse vectors."})}),
 		"NotVerified": of("The record is named.", far+" demo", `failed: "a": the source cannot deliver it`, exit.Unhealthy, &ending{code: 4, message: "not verified", log: logOfCopy(true, transfer.CollectionReport{
-			Counts: transfer.Counts{Records: 9, Missing: 9, Written: 6, Failed: 3}, Failures: []transfer.Failure{{ID: "a", Cause: "the source cannot deliver it"}},
+			Records: 9, Missing: 9, Written: 6, Failed: 3, Failures: []transfer.Failure{{ID: "a", Cause: "the source cannot deliver it"}},
 		})}),
 		"Typo": of("The exit code is that without --job.", far+" demo --collection typo", "cannot select", exit.Usage,
 			&ending{code: 3, message: `cannot select the collection "typo"`, log: `{"tenants":null,"collections":null}` + "\n"}),
@@ -68,7 +68,7 @@ func TestCopyJob(t *testing.T) {
 	}
 	cases["LaterAgent"] = of("Its exit code counts.", far+" demo", "The copy is not verified.", exit.Unhealthy, &ending{code: 4, message: "a new cause", log: copied})
 	suspect := of("The Job learns of the damage.", "demo "+far+" --delete --yes", "the source is suspect", exit.Unhealthy, &ending{code: 4, log: logOfCopy(true, transfer.CollectionReport{
-		Suspect: "its condition DataIntact reports IndexDamaged", Counts: transfer.Counts{Records: 9, Missing: 2, Written: 2, Different: 7, Kept: 7, Surplus: 1},
+		Suspect: "its condition DataIntact reports IndexDamaged", Records: 9, Missing: 2, Written: 2, Different: 7, Kept: 7, Surplus: 1,
 	})})
 	suspect.Before = func(s *fixture.Server) { secret(s); reportDamage(s, "IndexDamaged", "books") }
 	cases["Suspect"] = suspect

@@ -56,10 +56,23 @@ func newOptions(root *cobra.Command) *cobra.Command {
 		RunE: func(c *cobra.Command, _ []string) error {
 			flags := root.PersistentFlags()
 			flags.VisitAll(func(flag *pflag.Flag) { flag.Hidden = deprecated.Is(flag) })
-			_, err := fmt.Fprintf(c.OutOrStdout(), "All commands take these flags:\n\n%s\n%s\n", flags.FlagUsagesWrapped(screen), exit.Help)
+			_, err := fmt.Fprintf(c.OutOrStdout(), "All commands take these flags:\n\n%s\n%s\n", usages(flags), exit.Help)
 			return err
 		},
 	}
+}
+
+// usages of flags. pflag would add [=true|false] to each switch, which leaves little room for the text.
+func usages(flags *pflag.FlagSet) string {
+	shown := pflag.NewFlagSet("", pflag.ContinueOnError)
+	flags.VisitAll(func(flag *pflag.Flag) {
+		plain := *flag
+		if flag.Value.Type() == "bool" {
+			plain.Value = struct{ pflag.Value }{flag.Value} // This hides the method IsBoolFlag.
+		}
+		shown.AddFlag(&plain)
+	})
+	return shown.FlagUsagesWrapped(screen)
 }
 
 // help of a command: its description, and examples before flags.
@@ -75,7 +88,7 @@ func help(of *cobra.Command) string {
 		for _, name := range section.Flags {
 			flags.AddFlag(own.Lookup(name))
 		}
-		parts = append(parts, section.Title+":\n"+strings.TrimRight(flags.FlagUsagesWrapped(screen), "\n"))
+		parts = append(parts, section.Title+":\n"+strings.TrimRight(usages(flags), "\n"))
 	}
 	usage := of.CommandPath() + strings.TrimPrefix(of.Use, of.Name())
 	if !of.HasParent() {

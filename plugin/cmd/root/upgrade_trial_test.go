@@ -20,7 +20,7 @@ func answer(code int, because metav1.StatusReason, message string) fixture.Fault
 		w.Header().Set("Content-Type", "application/json")
 		w.WriteHeader(code)
 		_ = json.NewEncoder(w).Encode(metav1.Status{
-			TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Status"}, Status: metav1.StatusFailure, Code: int32(code), Reason: because, Message: message,
+			APIVersion: "v1", Kind: "Status", Status: metav1.StatusFailure, Code: int32(code), Reason: because, Message: message,
 		})
 		return true
 	})

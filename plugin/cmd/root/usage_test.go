@@ -85,6 +85,9 @@ func TestHelpIsComplete(t *testing.T) {
 				t.Errorf("%s --help: want at most 80 columns, got %q", of.CommandPath(), line)
 			}
 		}
+		if strings.Contains(got.Out, "[=true|false]") {
+			t.Errorf("%s --help: want switches without values, got:\n%s", of.CommandPath(), got.Out)
+		}
 		want := []string{of.Long}
 		of.LocalNonPersistentFlags().VisitAll(func(flag *pflag.Flag) {
 			if !flag.Hidden {

@@ -34,7 +34,7 @@ type options struct {
 
 // New command.
 func New(f factory.Factory) *cobra.Command {
-	o := &options{Query: status.Query{Factory: f}}
+	o := &options{Factory: f}
 	command := &cobra.Command{
 		Use:        "status [NAME | vor/NAME]",
 		SuggestFor: []string{"list", "ls", "get", "describe", "show"},
@@ -170,7 +170,7 @@ func (o *options) print(of status.Model) error {
 func ReadTable(
 	ctx context.Context, f factory.Factory, selector string, all, verbose bool,
 ) (v1.StatusList, [][]terminal.Cell, error) {
-	o := &options{Query: status.Query{Factory: f}, selector: selector, all: all, verbose: verbose}
+	o := &options{Factory: f, selector: selector, all: all, verbose: verbose}
 	if err := cmp.Or(o.complete(nil), o.validate()); err != nil {
 		return v1.StatusList{}, nil, err
 	}

@@ -28,7 +28,7 @@ type createOptions struct {
 }
 
 func newCreate(f factory.Factory) *cobra.Command {
-	o := &createOptions{Options: change.Options{Factory: f}}
+	o := &createOptions{Factory: f}
 	command := &cobra.Command{
 		Use:   "create NAME CLIENT",
 		Short: "Create a token for the whole server, a tenant or a database",

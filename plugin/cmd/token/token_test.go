@@ -418,7 +418,7 @@ func manager(name string) change {
 	return func(s *fixture.Server) {
 		s.Edit("Secret", limited, func(u *unstructured.Unstructured) {
 			u.SetManagedFields([]metav1.ManagedFieldsEntry{{
-				Manager: name, Operation: metav1.ManagedFieldsOperationApply, FieldsV1: &metav1.FieldsV1{Raw: []byte(`{"f:data":{"f:shop":{}}}`)},
+				Manager: name, Operation: metav1.ManagedFieldsOperationApply, FieldsV1: metav1.NewFieldsV1(`{"f:data":{"f:shop":{}}}`),
 			}})
 		})
 	}

@@ -30,7 +30,7 @@ type options struct {
 
 // New command.
 func New(f factory.Factory) *cobra.Command {
-	o := &options{Options: change.Options{Factory: f}}
+	o := &options{Factory: f}
 	command := &cobra.Command{
 		Use:   "uninstall",
 		Short: "Remove the installation from a cluster",

@@ -34,7 +34,7 @@ type applyOptions struct {
 }
 
 func newApply(f factory.Factory) *cobra.Command {
-	o := &applyOptions{Options: change.Options{Factory: f}}
+	o := &applyOptions{Factory: f}
 	command := &cobra.Command{
 		Use:   "apply (NAME|-l SELECTOR|--all|-A) --image IMAGE",
 		Short: "Change the image of one Chroma, or of many",

@@ -61,7 +61,7 @@ func (o *applyOptions) runFleet(ctx context.Context) error {
 	}
 	for _, object := range objects {
 		f.members = append(f.members, &member{
-			object: object, UpgradeResult: v1.UpgradeResult{Namespace: object.GetNamespace(), Name: object.GetName(), From: live.Text(object, "status", "image")},
+			object: object, Namespace: object.GetNamespace(), Name: object.GetName(), From: live.Text(object, "status", "image"),
 		})
 	}
 	forEach(o.Streams.ErrOut, "checked", len(objects), func(i int) { f.assess(ctx, f.members[i], objects[i]) })

@@ -24,7 +24,7 @@ type acceptOptions struct {
 
 // NewAccept command. It prefers the annotation with this key.
 func NewAccept(f factory.Factory, key string) *cobra.Command {
-	o := &acceptOptions{Options: change.Options{Factory: f}, key: key}
+	o := &acceptOptions{Factory: f, key: key}
 	command := o.Command(&cobra.Command{
 		Use:   "accept NAME",
 		Short: "Choose the PVC after a loss, or return to a retained volume",

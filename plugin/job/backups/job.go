@@ -100,10 +100,10 @@ func CronJobOf(ctx context.Context, o *change.Options, v *live.View) (*batchv1.C
 // NewJob copies the CronJob, because its function can be of another release than the plugin.
 func NewJob(o *change.Options, from *batchv1.CronJob, edit func(*batchv1.Job)) *unstructured.Unstructured {
 	job := &batchv1.Job{
-		TypeMeta: metav1.TypeMeta{APIVersion: batchv1.SchemeGroupVersion.String(), Kind: "Job"},
+		APIVersion: batchv1.SchemeGroupVersion.String(), Kind: "Job",
 		// The name of a CronJob leaves room for this number.
-		ObjectMeta: metav1.ObjectMeta{Namespace: from.Namespace, Name: fmt.Sprintf("%s-%d", from.Name, o.Now().Unix())},
-		Spec:       from.Spec.JobTemplate.Spec,
+		Namespace: from.Namespace, Name: fmt.Sprintf("%s-%d", from.Name, o.Now().Unix()),
+		Spec: from.Spec.JobTemplate.Spec,
 	}
 	edit(job)
 	object := reconcile.Convert[unstructured.Unstructured](job)

@@ -12,7 +12,6 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/internal/finding"
-	"github.com/function-chroma/function-chroma/internal/valdclient"
 )
 
 // The phrases are those of an agent of Vald v1.8.0. TestValdLostIndex reads a real log.
@@ -134,7 +133,7 @@ func TestLostIndex(t *testing.T) {
 			for _, add := range tc.facts {
 				add(&past, &start)
 			}
-			found := past.lostIndex([]Agent{{Name: agent, Count: valdclient.Count{Stored: 600}, Start: start}, {Name: "silent"}})
+			found := past.lostIndex([]Agent{{Name: agent, Stored: 600, Start: start}, {Name: "silent"}})
 			got := ""
 			if !found.None() {
 				got = string(found.Reason) + ": " + found.With(finding.Facts{"namespace": "n"}).Fixes()[0].Line()

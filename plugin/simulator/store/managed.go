@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/managedfields"
-	"sigs.k8s.io/structured-merge-diff/v6/typed"
+	"sigs.k8s.io/structured-merge-diff/v7/typed"
 )
 
 // fieldsV1 is the set of fields in an entry of managedFields. A set is never changed, so objects share it.
@@ -98,7 +98,7 @@ func (f fieldSets) entriesOf(object *unstructured.Unstructured) []metav1.Managed
 		entries = append(entries, metav1.ManagedFieldsEntry{
 			Manager: text("manager"), Operation: metav1.ManagedFieldsOperationType(text("operation")),
 			Subresource: text("subresource"), APIVersion: text("apiVersion"), Time: &metav1.Time{Time: at},
-			FieldsType: text("fieldsType"), FieldsV1: &metav1.FieldsV1{Raw: raw},
+			FieldsType: text("fieldsType"), FieldsV1: metav1.NewFieldsV1(string(raw)),
 		})
 	}
 	if entries == nil {
@@ -111,7 +111,7 @@ func (f fieldSets) entriesOf(object *unstructured.Unstructured) []metav1.Managed
 func (f fieldSets) attach(object *managedObject) (*unstructured.Unstructured, error) {
 	entries := make([]any, 0, len(object.entries))
 	for _, from := range object.entries {
-		set, err := f.decode(from.FieldsV1.Raw)
+		set, err := f.decode(from.FieldsV1.GetRawBytes())
 		if err != nil {
 			return nil, err
 		}

@@ -118,7 +118,7 @@ func (s *Store) Restore(objects []*unstructured.Unstructured) {
 		}
 		key := KeyOf(o)
 		s.records[key] = &record{object: restored, applied: map[applier]applied{}}
-		change := Change{Options: Options{Actor: ActorRestore}, Outcome: OutcomeCreated, Verb: VerbUpdate, Key: key, After: restored}
+		change := Change{Actor: ActorRestore, Outcome: OutcomeCreated, Verb: VerbUpdate, Key: key, After: restored}
 		if r, found := earlier[key]; found {
 			change.Outcome, change.Before = OutcomeUpdated, r.object
 		}
@@ -126,7 +126,7 @@ func (s *Store) Restore(objects []*unstructured.Unstructured) {
 	}
 	for _, o := range all {
 		if key := KeyOf(o); s.records[key] == nil {
-			changes = append(changes, Change{Options: Options{Actor: ActorRestore}, Outcome: OutcomeRemoved, Verb: VerbDelete, Key: key, Before: o})
+			changes = append(changes, Change{Actor: ActorRestore, Outcome: OutcomeRemoved, Verb: VerbDelete, Key: key, Before: o})
 		}
 	}
 	for _, change := range changes {

@@ -16,7 +16,6 @@ import (
 	"go.yaml.in/yaml/v3"
 	"google.golang.org/grpc"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/decider/singlenode/objects"
@@ -33,7 +32,7 @@ const release = "1.5.9"
 // rendered returns options that start a server as the function's own ConfigMap and Pod say, on an empty volume.
 func rendered(t *testing.T, spec chroma.ChromaSpec) server.Options {
 	t.Helper()
-	of := &chroma.Chroma{ObjectMeta: metav1.ObjectMeta{Name: "demo", Namespace: "default"}, Spec: spec}
+	of := &chroma.Chroma{Name: "demo", Namespace: "default", Spec: spec}
 	file, err := objects.ConfigFile("demo", &spec, corev1.IPv4Protocol)
 	if err != nil {
 		t.Fatal(err)

@@ -60,6 +60,10 @@ func productOf(version string) string {
 
 // FetchWheel of a version, and return the folder with its Python packages. The error is an ErrUnavailable when the machine is at fault.
 func FetchWheel(ctx context.Context, version string) (string, error) {
+	interpreter, _, err := python(ctx)
+	if err != nil {
+		return "", err
+	}
 	cache, err := cacheFolder()
 	if err != nil {
 		return "", err
@@ -68,12 +72,13 @@ func FetchWheel(ctx context.Context, version string) (string, error) {
 		if err := os.WriteFile(filepath.Join(folder, "requirements.txt"), []byte(requirement(version)), 0o600); err != nil {
 			return fmt.Errorf("cannot write the requirements: %w", err)
 		}
-		return command(ctx, folder, nil, "python3", "-m", "pip", "install", "--quiet", "--no-deps", "--no-compile", "--only-binary=:all:",
+		return command(ctx, folder, nil, interpreter, "-m", "pip", "install", "--quiet", "--no-deps", "--no-compile", "--only-binary=:all:",
 			"--target=.", "--requirement=requirements.txt")
 	})
 }
 
-// python returns the program and the folder of its standard library. Version managers put a script on the PATH, which would get the signals.
+// python returns the program and the folder of its standard library. Version managers put a script on the PATH, which would get
+// the signals, and which follows .python-version only inside the repository.
 func python(ctx context.Context) (interpreter, library string, err error) {
 	paths, err := exec.CommandContext(ctx, "python3", "-c", "import os, sys; print(sys.executable); print(os.path.dirname(os.__file__))").Output()
 	if err != nil {

@@ -90,7 +90,7 @@ func (m *Memory) Catalog(context.Context, transfer.Selection) (transfer.Catalog,
 	if m.records == nil {
 		return transfer.Catalog{}, nil
 	}
-	return transfer.Catalog{Collections: []transfer.Collection{{Path: transfer.Path{Name: "records"}}}}, nil
+	return transfer.Catalog{Collections: []transfer.Collection{{Name: "records"}}}, nil
 }
 
 // Admit accepts everything.

@@ -17,10 +17,7 @@ export CGO_ENABLED=0
 # The oldest Crossplane runs with the oldest provider, and the newest with the newest.
 case ${CROSSPLANE:-2.3} in
   2.3) core=$here provider=$here/provider-kubernetes ;;
-  2.4)
-    core=$here/crossplane-2.4 provider=$here/provider-kubernetes-1.4
-    export GOTOOLCHAIN=auto # Both need a newer Go than the project.
-    ;;
+  2.4) core=$here/crossplane-2.4 provider=$here/provider-kubernetes-1.4 ;;
   *) say "CROSSPLANE is $CROSSPLANE: set it to 2.3 or 2.4"; exit 2 ;;
 esac
 

@@ -4,8 +4,7 @@ package valdrelease
 import (
 	"strconv"
 
-	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	apiextensionsv1 "k8s.io/apiextensions-api/pkg/apis/apiextensions/v1"
 
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/decider/vald/release"
@@ -21,8 +20,8 @@ func Definition() *apiextensionsv1.CustomResourceDefinition {
 		"status": expand(release.Node{Type: "object", Free: true}),
 	}}
 	return &apiextensionsv1.CustomResourceDefinition{
-		TypeMeta:   metav1.TypeMeta{APIVersion: apiextensionsv1.SchemeGroupVersion.String(), Kind: "CustomResourceDefinition"},
-		ObjectMeta: metav1.ObjectMeta{Name: plural + "." + valdv1.Group},
+		APIVersion: apiextensionsv1.SchemeGroupVersion.String(), Kind: "CustomResourceDefinition",
+		Name: plural + "." + valdv1.Group,
 		Spec: apiextensionsv1.CustomResourceDefinitionSpec{
 			Group: valdv1.Group,
 			Names: apiextensionsv1.CustomResourceDefinitionNames{Kind: valdv1.KindValdRelease, Plural: plural, ShortNames: []string{"vr", "vrs"}},

@@ -20,7 +20,6 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
 	"github.com/function-chroma/function-chroma/internal/report"
-	"github.com/function-chroma/function-chroma/internal/versions"
 	"github.com/function-chroma/function-chroma/test/support/server"
 )
 
@@ -181,7 +180,7 @@ func (t *trial) start(ctx context.Context, folder string, erasure erase.Erasure)
 func (t *trial) prepare(ctx context.Context, folder string, erasure erase.Erasure, progress func(report.Progress)) (v1alpha1.VolumeStatus, error) {
 	t.boot++
 	status, err := prepare.Run(ctx, folder, prepare.Options{
-		Request: versions.Request{Wanted: t.wanted}, KeepLog: t.keepLog, Host: state.Host{Boot: strconv.Itoa(t.boot)}, Erase: erasure, Progress: progress,
+		Wanted: t.wanted, KeepLog: t.keepLog, Host: state.Host{Boot: strconv.Itoa(t.boot)}, Erase: erasure, Progress: progress,
 	})
 	if err == nil && erasure.Request != "" && (status.Compact == nil || status.Compact.State != v1alpha1.CompactErased) {
 		err = fmt.Errorf("compact has not erased the data: %s", report.Message(status))

@@ -10,7 +10,7 @@
 #include <atomic>
 #include <cmath>
 #include <filesystem>
-#include <iostream>
+#include <print>
 #include <string>
 #include <thread>
 #include <vector>
@@ -59,16 +59,16 @@ void search(const char* path, hnswlib::InnerProductSpace& space, const Vectors& 
   index.setEf(ef);
   for (size_t i = 0; i < queries.count(); i++) {
     for (auto found = index.searchKnn(queries.normalized(i).data(), results); !found.empty(); found.pop()) {
-      std::cout << found.top().second << ' ';
+      std::print("{} ", found.top().second);
     }
-    std::cout << '\n';
+    std::println();
   }
 }
 
 int main(int count, char** arguments) {
   const std::string command = count > 1 ? arguments[1] : "";
   if (!(command == "build" && count == 8) && !(command == "search" && count == 7)) {
-    std::cerr << "wrong arguments: see the top of peer.cpp\n";
+    std::println(stderr, "wrong arguments: see the top of peer.cpp");
     return 2;
   }
   const auto number = [&](int i) { return std::stoul(arguments[i]); };

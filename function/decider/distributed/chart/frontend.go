@@ -53,7 +53,7 @@ func (p Proxy) addTo(pod *applycorev1.PodSpecApplyConfiguration, name string) {
 	security := workload.ContainerSecurity().WithRunAsNonRoot(true)
 	security.RunAsUser, security.RunAsGroup = p.Security.RunAsUser, p.Security.RunAsGroup
 	// Chroma's own check of readiness would need a token, so the agent passes it on.
-	ready := applycorev1.HTTPGetAction().WithPath(v1alpha1.GatewayReadyPath).WithPort(intstr.FromInt(workload.AgentPort))
+	ready := applycorev1.HTTPGetAction().WithPath(v1alpha1.GatewayReadyPath).WithPort(intstr.FromInt32(workload.AgentPort))
 	proxy := applycorev1.Container().
 		WithName(ProxyContainer).
 		WithImage(p.Agent.Image).

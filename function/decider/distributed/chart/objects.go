@@ -99,8 +99,8 @@ func (v *Version) add(document string) {
 	manifest.SetLabels(labels.Merge(manifest.GetLabels(), labels.Set{v1alpha1.LabelChroma: "${name}"}))
 	kind, name := manifest.GetKind(), manifest.GetName()
 	added := template{
-		Object: Object{Role: RoleOf(kind, name), Tier: TierFoundation, APIVersion: manifest.GetAPIVersion(), Kind: kind, Name: name},
-		text:   string(*reconcile.Convert[json.RawMessage](manifest.Object)),
+		Role: RoleOf(kind, name), Tier: TierFoundation, APIVersion: manifest.GetAPIVersion(), Kind: kind, Name: name,
+		text: string(*reconcile.Convert[json.RawMessage](manifest.Object)),
 	}
 	switch kind {
 	case KindServiceAccount:

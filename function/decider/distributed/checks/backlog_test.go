@@ -72,7 +72,7 @@ func testStandingBacklog(t *testing.T, postgres postgresServer) {
 			}})
 			want := &distributed.Catalog{Compared: true, BacklogsUnread: isTorn, Stalled: tc.want}
 			if name == "Large" {
-				want.Backlogs = []distributed.CollectionBacklog{{CollectionReference: v1alpha1.CollectionReference{ID: id, Name: "books"}, Writes: 25_000}}
+				want.Backlogs = []distributed.CollectionBacklog{{ID: id, Name: "books", Writes: 25_000}}
 			}
 			if diff := cmp.Diff(want, got.Catalog, cmpopts.EquateEmpty()); diff != "" {
 				t.Errorf("-want, +got:\n%s", diff)

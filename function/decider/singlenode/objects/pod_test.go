@@ -6,7 +6,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	podsecurity "k8s.io/pod-security-admission/api"
 	"k8s.io/pod-security-admission/policy"
@@ -29,7 +28,7 @@ const agentImage = "registry.example.com/function-chroma:v1.2.3"
 func testChroma(change func(*chroma.ChromaSpec)) *chroma.Chroma {
 	size := resource.MustParse("10Gi")
 	of := &chroma.Chroma{
-		ObjectMeta: metav1.ObjectMeta{Name: "demo", Namespace: "vectors"},
+		Name: "demo", Namespace: "vectors",
 		Spec: chroma.ChromaSpec{
 			ImagePullPolicy: corev1.PullIfNotPresent,
 			Storage:         &chroma.Storage{Size: &size},

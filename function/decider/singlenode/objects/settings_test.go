@@ -5,7 +5,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -28,7 +27,7 @@ func fromYAML[T any](t *testing.T, text string) T {
 // podsOf a spec: that of the server with its agent, and that of a backup.
 func podsOf(t *testing.T, spec string) (server, backup corev1.PodTemplateSpec) {
 	t.Helper()
-	of := &chroma.Chroma{ObjectMeta: metav1.ObjectMeta{Name: "demo", Namespace: "vectors"}, Spec: fromYAML[chroma.ChromaSpec](t, spec)}
+	of := &chroma.Chroma{Name: "demo", Namespace: "vectors", Spec: fromYAML[chroma.ChromaSpec](t, spec)}
 	agent := settings.Agent{Image: "agent:1", PullSecrets: []string{"registry", "agent"}}
 	server = *reconcile.Convert[corev1.PodTemplateSpec](WithAgent(Pod(of, "chroma:1.5.9", chroma.ProductChroma, settings.Security{}), agent, arguments.Prepare{}))
 	job := backups.Backups{Name: of.Name, Namespace: of.Namespace, Spec: of.Spec.Backup}.

@@ -21,8 +21,8 @@ func TestOnlyAnotherAgentNeedsRestart(t *testing.T) {
 	digest, another := "@sha256:"+strings.Repeat("a", 64), "@sha256:"+strings.Repeat("b", 64)
 	pod := func(sent, admitted string) *corev1.Pod {
 		return &corev1.Pod{
-			ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{chroma.AnnotationWantedAgent: sent}},
-			Spec:       corev1.PodSpec{InitContainers: []corev1.Container{{Name: objects.Prepare, Image: admitted}}},
+			Annotations: map[string]string{chroma.AnnotationWantedAgent: sent},
+			Spec:        corev1.PodSpec{InitContainers: []corev1.Container{{Name: objects.Prepare, Image: admitted}}},
 		}
 	}
 	stopping := pod(old, old)

@@ -6,7 +6,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/finding"
@@ -14,7 +13,7 @@ import (
 
 func TestPlanSize(t *testing.T) {
 	expandable := func(is bool) *storagev1.StorageClass {
-		return &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: "fast"}, AllowVolumeExpansion: &is}
+		return &storagev1.StorageClass{Name: "fast", AllowVolumeExpansion: &is}
 	}
 	cases := map[string]struct {
 		reason  string

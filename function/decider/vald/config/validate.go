@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/api/validate/content"
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/function-chroma/function-chroma/internal/settings"
@@ -71,7 +72,7 @@ func (c Config) validate() error {
 			return fmt.Errorf("cannot read the configuration: operator.node_pool.label_prefix %q: %s", c.NodePool.LabelPrefix, strings.Join(problems, ", "))
 		}
 	}
-	if problems := validation.IsQualifiedName(c.VRS.ManagedGenerationLabel); len(problems) > 0 {
+	if problems := content.IsLabelKey(c.VRS.ManagedGenerationLabel); len(problems) > 0 {
 		return fmt.Errorf("cannot read the configuration: operator.vrs.managed_generation_label %q: %s", c.VRS.ManagedGenerationLabel, strings.Join(problems, ", "))
 	}
 	return nil

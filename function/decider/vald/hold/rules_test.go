@@ -6,7 +6,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
@@ -101,7 +100,7 @@ func TestRisksFollowCluster(t *testing.T) {
 	pvc := func(name string, dimension int64) []PVC {
 		index := disk.Index()
 		index.Dimension = dimension
-		return []PVC{ReadPVC(&corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: name, Annotations: Annotations(index)}})}
+		return []PVC{ReadPVC(&corev1.PersistentVolumeClaim{Name: name, Annotations: Annotations(index)})}
 	}
 	const first, fifth = "vald-agent-pvc-vald-agent-0", "vald-agent-pvc-vald-agent-4"
 	for name, tc := range map[string]struct {

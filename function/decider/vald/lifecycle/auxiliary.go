@@ -6,6 +6,7 @@ import (
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
+	"k8s.io/apimachinery/pkg/api/validate/content"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/validation"
 	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
@@ -42,7 +43,7 @@ func (w world) auxiliaries(wishes []wish) map[string]protocol.Object {
 	}
 	for _, wish := range wishes {
 		for _, pvc := range pvcsToRecord(wish) {
-			add(fit(recordPrefix+pvc.Name, validation.LabelValueMaxLength), w.recorder(pvc, wish.change.From.Index()))
+			add(fit(recordPrefix+pvc.Name, content.LabelValueMaxLength), w.recorder(pvc, wish.change.From.Index()))
 		}
 		if wish.lookup != lookupNotNeeded {
 			add(observerRole(lookupPrefix, wish.delivery), w.lookupObject(wish))
@@ -101,7 +102,7 @@ func observedWorkloads(of wish) (all []observedWorkload) {
 }
 
 func observerRole(prefix string, of valdv1.Delivery) string {
-	return fit(prefix+of.Cluster+"."+of.ProviderConfig, validation.LabelValueMaxLength)
+	return fit(prefix+of.Cluster+"."+of.ProviderConfig, content.LabelValueMaxLength)
 }
 
 // observer reads a workload once a minute. By itself, provider-kubernetes would do so every ten minutes.

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/api/validate/content"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/validation"
@@ -134,9 +135,9 @@ const (
 // roleOf the resource of a delivery. It has to be a valid label value.
 func roleOf(of valdv1.Delivery) string {
 	if of.ProviderConfig == "" {
-		return fit(localPrefix+of.Cluster, validation.LabelValueMaxLength)
+		return fit(localPrefix+of.Cluster, content.LabelValueMaxLength)
 	}
-	return fit(deliveryPrefix+of.Cluster+"."+of.ProviderConfig, validation.LabelValueMaxLength)
+	return fit(deliveryPrefix+of.Cluster+"."+of.ProviderConfig, content.LabelValueMaxLength)
 }
 
 // role of a delivery's resource. An existing resource keeps the role and the name that an earlier release gave it: the name of an

@@ -1,8 +1,6 @@
 package lifecycle
 
 import (
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 )
 
@@ -22,8 +20,8 @@ func object() *valdv1.ValdOperatorRelease {
 		return out
 	}
 	return &valdv1.ValdOperatorRelease{
-		TypeMeta:   metav1.TypeMeta{APIVersion: "vald.vdaas.org/v1", Kind: "ValdOperatorRelease"},
-		ObjectMeta: metav1.ObjectMeta{Name: "my-vor", Namespace: "search-prod", Generation: 1},
+		APIVersion: "vald.vdaas.org/v1", Kind: "ValdOperatorRelease",
+		Name: "my-vor", Namespace: "search-prod", Generation: 1,
 		Spec: valdv1.ValdOperatorReleaseSpec{
 			Infrastructure: []valdv1.Infrastructure{entry("green", true, "green-a", "green-b"), entry("standby", false, "standby-a"), entry("blue", true, "blue-a", "blue-b")},
 			VectorEngine: valdv1.VectorEngine{Name: "my-vald", Vald: valdv1.Vald{

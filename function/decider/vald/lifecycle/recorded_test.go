@@ -107,7 +107,7 @@ func TestRecordedStories(t *testing.T) {
 		"":                                       func(*crossplane) {},
 		"delete ValdRelease search-prod-green-a": func(c *crossplane) { c.remove("ValdRelease/search-prod-green-a") },
 		"clear spec.infrastructure[0].clusters[1].id": edited(func(v *valdv1.ValdOperatorRelease) { v.Spec.Infrastructure[0].Clusters[1].ID = "" }),
-		"set the id again":                            edited(func(v *valdv1.ValdOperatorRelease) { v.Spec.Infrastructure[0].Clusters[1].ID = "id-green-b" }),
+		"set the id again": edited(func(v *valdv1.ValdOperatorRelease) { v.Spec.Infrastructure[0].Clusters[1].ID = "id-green-b" }),
 		"remove cluster green-b": edited(func(v *valdv1.ValdOperatorRelease) {
 			v.Spec.Infrastructure[0].Clusters = v.Spec.Infrastructure[0].Clusters[:1]
 		}),

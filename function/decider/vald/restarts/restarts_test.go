@@ -40,7 +40,7 @@ func TestRestarts(t *testing.T) {
 			status.Backup = &chroma.BackupStatus{Time: hours(tc.saved)[0], Agents: &map[string]int64{"agent-0": 9}}
 		}
 		for _, start := range tc.starts {
-			pod := corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "agent-0"}}
+			pod := corev1.Pod{Name: "agent-0"}
 			pod.Status.ContainerStatuses = []corev1.ContainerStatus{{
 				Name: "agent", Ready: start > 0,
 				State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: hours(start)[0]}},

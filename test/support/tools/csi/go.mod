@@ -1,6 +1,6 @@
 module github.com/function-chroma/function-chroma/test/support/tools/csi
 
-go 1.26.7
+go 1.27.0
 
 tool (
 	github.com/kubernetes-csi/external-provisioner/v6/cmd/csi-provisioner

@@ -1,6 +1,6 @@
 module github.com/function-chroma/function-chroma/test/support/tools/external-secrets
 
-go 1.26.0
+go 1.27.0
 
 replace github.com/Masterminds/sprig/v3 => github.com/external-secrets/sprig/v3 v3.3.0
 

@@ -1,6 +1,6 @@
 module github.com/function-chroma/function-chroma/test/support/tools/flux
 
-go 1.26.0
+go 1.27.0
 
 replace github.com/opencontainers/go-digest => github.com/opencontainers/go-digest v1.0.1-0.20220411205349-bde1400a84be
 
