@@ -53,7 +53,11 @@ func (h history) trial() map[string]float64 {
 	h.folder, h.falls = h.copyOf(h.folder), map[string]float64{}
 	s := h.serve(h.copyOf(h.folder))
 	alone := map[place]reference{}
-	for p, v := range s.views(h.model) {
+	for _, p := range slices.Sorted(maps.Keys(h.model)) {
+		v := s.view(p, h.model[p])
+		if h.damaged { // A damaged index can end the server after its last answer, when the next collection is read.
+			s.stop()
+		}
 		want := reference{view: v}
 		if v.guesses(h.model[p]) {
 			want.recallExcuse = excuseGuessedNeighbours
