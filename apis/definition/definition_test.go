@@ -28,7 +28,7 @@ func TestCustomResourceDefinition(t *testing.T) {
 		KindChroma: {
 			reason: "The namespaced kind has the columns that users of the original operator know.",
 			name:   "chromas.chroma.chromadotnet.org", scope: extv1.NamespaceScoped,
-			columns: []string{"PHASE", "IMAGE", "DATA", "SYNCED", "READY", "COMPOSITION", "AGE"},
+			columns: []string{"PHASE", "IMAGE", "DATA", "SYNCED", "READY", "RESPONSIVE", "COMPOSITION", "AGE"},
 		},
 		KindChromaClaim: {
 			reason: "A claim is the same kind, with the same columns.",
@@ -38,12 +38,12 @@ func TestCustomResourceDefinition(t *testing.T) {
 		KindXChroma: {
 			reason: "The XR behind a claim is cluster-scoped.",
 			name:   "xchromas.chroma.chromadotnet.org", scope: extv1.ClusterScoped,
-			columns: []string{"PHASE", "IMAGE", "DATA", "SYNCED", "READY", "COMPOSITION", "AGE"},
+			columns: []string{"PHASE", "IMAGE", "DATA", "SYNCED", "READY", "RESPONSIVE", "COMPOSITION", "AGE"},
 		},
 		KindValdOperatorRelease: {
 			reason: "The short name is the one of the Vald Operator.",
 			name:   "valdoperatorreleases.vald.vdaas.org", scope: extv1.NamespaceScoped, shortNames: []string{"vor"},
-			columns: []string{"PHASE", "COMPLETED", "TOTAL", "SYNCED", "READY", "COMPOSITION", "AGE"},
+			columns: []string{"PHASE", "COMPLETED", "TOTAL", "SYNCED", "READY", "RESPONSIVE", "COMPOSITION", "AGE"},
 		},
 	}
 	for _, kind := range Kinds() {

@@ -15,6 +15,8 @@ import (
 	"strings"
 
 	"golang.org/x/tools/go/packages"
+	extv1 "k8s.io/apiextensions-api/pkg/apis/apiextensions/v1"
+	aliases "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"golang.org/x/tools/go/types/typeutil"
 )
 
@@ -187,7 +189,13 @@ func typeText(of types.Type) string {
 	return types.TypeString(of, shortPath)
 }
 
-func shortPath(of *types.Package) string { return strings.TrimPrefix(of.Path(), module) }
+// Kubernetes has moved the types of definitions. Programs can keep the old path, because it has aliases.
+var _ func(*extv1.CustomResourceDefinition, *extv1.JSON) = func(*aliases.CustomResourceDefinition, *aliases.JSON) {} //nolint:govet // This proves it.
+
+// shortPath of a package, as the releases wrote it.
+func shortPath(of *types.Package) string {
+	return strings.Replace(strings.TrimPrefix(of.Path(), module), "k8s.io/apiextensions-api/", "k8s.io/apiextensions-apiserver/", 1)
+}
 
 // routes adds the patterns that the agent gives to a ServeMux.
 func (t tree) routes(ctx context.Context, to surface) error {

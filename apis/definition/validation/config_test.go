@@ -55,7 +55,7 @@ func TestConfigBounds(t *testing.T) {
 			reason: "Crossplane hands numbers over as floating point, which has no such number.",
 			spec:   spec + "{maxPayloadSizeBytes: 9007199254740993}", want: "at most 9007199254740991",
 		},
-		"EmptyOrigin": {reason: "No browser sends it.", spec: spec + `{corsAllowOrigins: [""]}`, want: "at least 1 chars"},
+		"EmptyOrigin": {reason: "No browser sends it.", spec: spec + `{corsAllowOrigins: [""]}`, want: "at least 1 character"},
 		"Tab":         {reason: "A header may hold a tab, but no origin has one.", spec: spec + `{corsAllowOrigins: ["http://a\tb"]}`, want: "control characters"},
 		"Many":        {reason: "A list needs an end.", spec: spec + "{corsAllowOrigins: [" + strings.Repeat("a,", 64) + "a]}", want: "must have at most 64 items"},
 	})

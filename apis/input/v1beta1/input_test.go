@@ -75,7 +75,7 @@ vald:
 		"AgentMode":      {reason: "The agent is on or off.", input: "agent: {mode: Maybe}", want: "Unsupported value"},
 		"CheckMode":      {reason: "Checks are on or off.", input: "checks: {mode: Maybe}", want: "Unsupported value"},
 		"Delivery":       {reason: "There are two ways.", input: "vald: {delivery: Mail}", want: "Unsupported value"},
-		"NothingAllowed": {reason: "An empty list would allow nothing: leave it out instead.", input: "images: {allowed: []}", want: "at least 1 items"},
+		"NothingAllowed": {reason: "An empty list would allow nothing: leave it out instead.", input: "images: {allowed: []}", want: "at least 1 item"},
 		"ConfigType":     {reason: "The configuration is a document.", input: "vald: {config: text}", want: "must be of type object"},
 		"Misspelt":       {reason: "A key that nobody reads.", input: "image: {default: a}", unknown: "image"},
 	}

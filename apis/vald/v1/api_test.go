@@ -155,7 +155,7 @@ func TestAPIRefusesInvalidValdRelease(t *testing.T) {
 		"RoleIsNoLabel":        {"The ValdRelease would be refused for its labels.", "spec.infrastructure.0.role", "hot and cold", "must be a valid label value"},
 		"TypeIsNoLabel":        {"The ValdRelease would be refused for its labels.", "spec.infrastructure.0.type", "-", "must be a valid label value"},
 		"NameIsIllegal":        {"The ValdRelease would be refused for its name.", "spec.infrastructure.0.clusters.0.name", "Cluster_A", "must be valid in the name of an object"},
-		"NameIsEmpty":          {"The ValdRelease would have no name.", "spec.infrastructure.0.clusters.0.name", "", "should be at least 1 chars long"},
+		"NameIsEmpty":          {"The ValdRelease would have no name.", "spec.infrastructure.0.clusters.0.name", "", "must be at least 1 character"},
 		"NoID":                 {"Another system fills it in later.", "spec.infrastructure.0.clusters.0.id", nil, ""},
 		"SameNameInOneEntry": {"Both would give one ValdRelease.", "spec.infrastructure.0.clusters",
 			[]any{map[string]any{"id": "1", "name": "a"}, map[string]any{"id": "2", "name": "a"}}, "the name of a cluster must be unique"},
@@ -226,6 +226,7 @@ func TestKubectlShowsPhaseCompletedTotalAge(t *testing.T) {
 		"PHASE .status.phase", "COMPLETED .status.progress.completed", "TOTAL .status.progress.total",
 		// Crossplane adds these to every kind, the age last.
 		"SYNCED .status.conditions[?(@.type=='Synced')].status", "READY .status.conditions[?(@.type=='Ready')].status",
+		"RESPONSIVE .status.conditions[?(@.type=='Responsive')].status",
 		"COMPOSITION .spec.crossplane.compositionRef.name", "COMPOSITIONREVISION .spec.crossplane.compositionRevisionRef.name",
 		"AGE .metadata.creationTimestamp",
 	}
