@@ -11,7 +11,6 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/alecthomas/kong"
 	function "github.com/crossplane/function-sdk-go"
 
 	// The image has no files but this program, so the roots that S3 endpoints are verified by come with it.
@@ -40,37 +39,6 @@ const maxConnectionAge = 30 * time.Second
 // maxConcurrentCalls of one Crossplane, which asks for up to a hundred XRs at once. A call takes a millisecond or two of
 // processor time, and seconds only where a check waits for a database.
 const maxConcurrentCalls = 16
-
-// checksDisabled is the value of --checks that connects to nothing.
-const checksDisabled = "Disabled"
-
-// CLI has the flags of the function and what its environment sets.
-type CLI struct {
-	Debug bool `help:"Write debug logs too." short:"d"`
-
-	Address            string `default:":9443" help:"Address at which to listen for gRPC connections."`
-	TLSCertsDir        string `env:"TLS_SERVER_CERTS_DIR" help:"Directory with the server's certificate (tls.key, tls.crt) and the CA of its clients (ca.crt)."`
-	Insecure           bool   `help:"Run without mTLS. --tls-certs-dir is then ignored."`
-	MaxRecvMessageSize int    `default:"64"    help:"Maximum size of a request in MB. It can contain every Pod of a namespace."`
-	MetricsAddress     string `default:":8080" help:"Address of the Prometheus metrics. Empty: no metrics."`
-
-	Checks string `default:"Enabled" enum:"Enabled,Disabled" help:"Connect to the Postgres and the bucket of distributed Chromas to check them."`
-
-	DefaultImage  string   `env:"CHROMA_DEFAULT_IMAGE"  help:"Default image for new Chromas without spec.image. The Input overrides it."`
-	AllowedImages []string `env:"CHROMA_ALLOWED_IMAGES" help:"Allowed image repositories. The Input overrides them."`
-
-	Input          string `env:"CHROMA_INPUT"           help:"Input for all Compositions, as JSON. A section in the Input of a Composition replaces its section."`
-	ProviderConfig string `env:"CHROMA_PROVIDER_CONFIG" help:"ClusterProviderConfig that writes to this cluster. Empty: default. The Input overrides it."`
-
-	DefaultVRSPath       string `env:"DEFAULT_VRS_PATH"       help:"File with the default template of ValdReleases. The Input overrides it."`
-	RequireNodePoolMatch string `env:"REQUIRE_NODEPOOL_MATCH" help:"Generate ValdReleases only if general Nodes exist. The Input overrides it."`
-	NodePoolLabelPrefix  string `env:"NODEPOOL_LABEL_PREFIX"  help:"Prefix of the labels of Nodes. The Input overrides it."`
-
-	Hook Hook `embed:"" prefix:"hook-"`
-
-	// Flags that an earlier release offered. They keep their effect, and --help does not show them.
-	Network string `default:"tcp" help:"Network on which to listen for gRPC connections." hidden:""`
-}
 
 // Run the server until it is told to stop.
 func (c *CLI) Run() error {
@@ -153,6 +121,24 @@ func revisionOf(pod string) string {
 }
 
 func main() {
-	ctx := kong.Parse(&CLI{}, kong.Description("A Crossplane composition function for Chroma and Vald."))
-	ctx.FatalIfErrorf(ctx.Run())
+	const (
+		wrongUsage = 80 // As for the agent.
+		screen     = 100
+	)
+	cli, err := parse(os.Args[1:])
+	switch {
+	case err != nil:
+		fail(wrongUsage, err)
+	case cli.Help:
+		fmt.Fprint(os.Stdout, "A Crossplane composition function for Chroma and Vald.\n\nFlags:\n", cli.flags().FlagUsagesWrapped(screen))
+	default:
+		if err := cli.Run(); err != nil {
+			fail(1, err)
+		}
+	}
+}
+
+func fail(code int, err error) {
+	fmt.Fprintln(os.Stderr, "function: error:", err)
+	os.Exit(code)
 }

@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/alecthomas/kong"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/credentials/insecure"
@@ -21,8 +20,8 @@ func TestServesWithReleasedSettings(t *testing.T) {
 		t.Run(image, func(t *testing.T) {
 			t.Setenv("CHROMA_DEFAULT_IMAGE", image)
 			t.Chdir(t.TempDir()) // The path of a socket must be short.
-			var cli CLI
-			if _, err := kong.Must(&cli).Parse([]string{"--insecure", "--network=unix", "--address=calls", "--metrics-address="}); err != nil {
+			cli, err := parse([]string{"--insecure", "--network=unix", "--address=calls", "--metrics-address="})
+			if err != nil {
 				t.Fatal(err)
 			}
 			ctx, stop := context.WithTimeout(t.Context(), time.Minute)

@@ -63,6 +63,9 @@ func (t tree) programs() []string {
 // build programs with their probes. The source stays unchanged.
 func (t tree) build(ctx context.Context, programs ...string) error {
 	probesOf := map[string][]string{programAgent: {"kong.go"}, programFunction: {"kong.go", "reasons.go"}, programPlugin: {"cobra.go"}}
+	if t.has("function/flags.go") {
+		probesOf[programFunction][0] = "pflag.go"
+	}
 	overlay, packages := map[string]string{}, map[string]bool{}
 	for _, program := range programs {
 		packages["./"+program] = true

@@ -1,0 +1,135 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/pflag"
+)
+
+// checksDisabled is the value of --checks that connects to nothing.
+const checksDisabled = "Disabled"
+
+// Annotations of a flag.
+const (
+	flagVariable = "variable" // The environment variable that sets it.
+	flagChoices  = "choices"  // All values that it takes.
+)
+
+// CLI has the flags of the function and what its environment sets.
+type CLI struct {
+	Help, Debug bool
+
+	Network, Address, MetricsAddress string
+	TLSCertsDir                      string
+	Insecure                         bool
+	MaxRecvMessageSize               int
+
+	Checks                string
+	DefaultImage          string
+	AllowedImages         []string
+	Input, ProviderConfig string
+
+	DefaultVRSPath, RequireNodePoolMatch, NodePoolLabelPrefix string
+
+	Hook Hook
+}
+
+// flags of the function. They do not use kong, as the agent's do: it finds methods by their names, so the linker
+// would keep all methods of all Kubernetes types, and the image would be a tenth larger.
+func (c *CLI) flags() *pflag.FlagSet {
+	const (
+		maxRequestMB = 64
+		hookTimeout  = 4 * time.Minute
+		overridden   = " The Input overrides it."
+	)
+	f := pflag.NewFlagSet("function", pflag.ContinueOnError)
+	f.SortFlags = false
+	f.BoolVarP(&c.Help, "help", "h", false, "Show this help.")
+	f.BoolVarP(&c.Debug, "debug", "d", false, "Write debug logs too.")
+	f.StringVar(&c.Address, "address", ":9443", "Address at which to listen for gRPC connections.")
+	f.StringVar(&c.TLSCertsDir, "tls-certs-dir", "",
+		"Directory with the server's certificate (tls.key, tls.crt) and the CA of its clients (ca.crt).")
+	f.BoolVar(&c.Insecure, "insecure", false, "Run without mTLS. --tls-certs-dir is then ignored.")
+	f.IntVar(&c.MaxRecvMessageSize, "max-recv-message-size", maxRequestMB,
+		"Maximum size of a request in MB. It can contain every Pod of a namespace.")
+	f.StringVar(&c.MetricsAddress, "metrics-address", ":8080", "Address of the Prometheus metrics. Empty: no metrics.")
+	f.StringVar(&c.Checks, "checks", "Enabled",
+		"Connect to the Postgres and the bucket of distributed Chromas to check them: Enabled or Disabled.")
+	f.StringVar(&c.DefaultImage, "default-image", "", "Default image for new Chromas without spec.image."+overridden)
+	f.StringSliceVar(&c.AllowedImages, "allowed-images", nil, "Allowed image repositories. The Input overrides them.")
+	f.StringVar(&c.Input, "input", "",
+		"Input for all Compositions, as JSON. A section in the Input of a Composition replaces its section.")
+	f.StringVar(&c.ProviderConfig, "provider-config", "",
+		"ClusterProviderConfig that writes to this cluster. Empty: default."+overridden)
+	f.StringVar(&c.DefaultVRSPath, "default-vrs-path", "", "File with the default template of ValdReleases."+overridden)
+	f.StringVar(&c.RequireNodePoolMatch, "require-node-pool-match", "",
+		"Generate ValdReleases only if general Nodes exist."+overridden)
+	f.StringVar(&c.NodePoolLabelPrefix, "node-pool-label-prefix", "", "Prefix of the labels of Nodes."+overridden)
+
+	f.StringVar(&c.Hook.Event, "hook-event", "", "Run a hook of the Helm chart instead of the server.")
+	f.StringVar(&c.Hook.Values, "hook-values", "{}", "Values of the chart, as JSON.")
+	f.DurationVar(&c.Hook.Timeout, "hook-timeout", hookTimeout, "How long the hook waits.")
+	// An earlier release offered this flag. It keeps its effect.
+	f.StringVar(&c.Network, "network", "tcp", "Network on which to listen for gRPC connections.")
+	for _, name := range []string{"hook-event", "hook-values", "hook-timeout", "network"} {
+		f.Lookup(name).Hidden = true
+	}
+
+	for name, variable := range map[string]string{
+		"tls-certs-dir":           "TLS_SERVER_CERTS_DIR",
+		"default-image":           "CHROMA_DEFAULT_IMAGE",
+		"allowed-images":          "CHROMA_ALLOWED_IMAGES",
+		"input":                   "CHROMA_INPUT",
+		"provider-config":         "CHROMA_PROVIDER_CONFIG",
+		"default-vrs-path":        "DEFAULT_VRS_PATH",
+		"require-node-pool-match": "REQUIRE_NODEPOOL_MATCH",
+		"node-pool-label-prefix":  "NODEPOOL_LABEL_PREFIX",
+	} {
+		f.Lookup(name).Annotations = map[string][]string{flagVariable: {variable}}
+		f.Lookup(name).Usage += " ($" + variable + ")"
+	}
+	f.Lookup("checks").Annotations = map[string][]string{flagChoices: {"Enabled", checksDisabled}}
+	f.Lookup("hook-event").Annotations = map[string][]string{flagChoices: {"", "takeover", "install", "delete"}}
+	return f
+}
+
+// parse the arguments. A flag that they lack comes from its environment variable.
+func parse(arguments []string) (cli CLI, err error) {
+	flags := cli.flags()
+	if err := flags.Parse(arguments); err != nil {
+		return CLI{}, fmt.Errorf("%w: see --help", err)
+	}
+	if flags.NArg() > 0 {
+		return CLI{}, fmt.Errorf("unexpected argument %s: see --help", flags.Arg(0))
+	}
+	flags.VisitAll(func(flag *pflag.Flag) {
+		if err == nil {
+			err = complete(flag)
+		}
+	})
+	return cli, err
+}
+
+// complete a flag from the environment, and check its value.
+func complete(flag *pflag.Flag) error {
+	for _, variable := range flag.Annotations[flagVariable] {
+		value := os.Getenv(variable)
+		if flag.Changed || value == "" {
+			continue
+		}
+		// pflag reads a list as CSV, which would end at the first line break.
+		if list, isList := flag.Value.(pflag.SliceValue); isList {
+			_ = list.Replace(strings.Split(strings.TrimSuffix(value, ","), ",")) // Any text is a valid item.
+		} else if err := flag.Value.Set(value); err != nil {
+			return fmt.Errorf("cannot use %s: %w", variable, err)
+		}
+	}
+	if choices := flag.Annotations[flagChoices]; choices != nil && !slices.Contains(choices, flag.Value.String()) {
+		return fmt.Errorf("--%s must be one of %q, not %q", flag.Name, choices, flag.Value)
+	}
+	return nil
+}

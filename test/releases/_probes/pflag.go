@@ -1,0 +1,32 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"strings"
+
+	"github.com/spf13/pflag"
+)
+
+// The function has the lines of the probe for kong, which it used before.
+func init() {
+	if os.Getenv("PRINT_SURFACE") != "commands" {
+		return
+	}
+	fmt.Println("function")
+	(&CLI{}).flags().VisitAll(func(flag *pflag.Flag) {
+		name := "function --" + flag.Name
+		fmt.Println(name, strings.NewReplacer("stringSlice", "[]string", "duration", "time.Duration").Replace(flag.Value.Type()))
+		fmt.Println(name, "default", strings.Replace(flag.DefValue, "m0s", "m", 1))
+		if flag.Shorthand != "" {
+			fmt.Println(name, "is", "-"+flag.Shorthand)
+		}
+		for _, variable := range flag.Annotations[flagVariable] {
+			fmt.Println(name, "is", "$"+variable)
+		}
+		for _, choice := range flag.Annotations[flagChoices] {
+			fmt.Println(name, "value", choice)
+		}
+	})
+	os.Exit(0)
+}
