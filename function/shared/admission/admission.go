@@ -118,7 +118,15 @@ func filled(list, defaults corev1.ResourceList) corev1.ResourceList {
 
 // requestsAndLimits of all containers together.
 func requestsAndLimits(pod corev1.Pod) (requests, limits corev1.ResourceList) {
-	return resource.PodRequests(&pod, resource.PodResourcesOptions{}), resource.PodLimits(&pod, resource.PodResourcesOptions{})
+	var options resource.PodResourcesOptions
+	// The library leaves out a limit that only some containers have, but API servers up to 1.37 count it like a request.
+	limited := pod.DeepCopy()
+	for _, containers := range [][]corev1.Container{limited.Spec.InitContainers, limited.Spec.Containers} {
+		for i := range containers {
+			containers[i].Resources.Requests = containers[i].Resources.Limits
+		}
+	}
+	return resource.PodRequests(&pod, options), filled(resource.PodLimits(&pod, options), resource.AggregateContainerRequests(limited, options))
 }
 
 // Used is the part of a quota that Pods use. Kubernetes writes it to the status of the quota.
