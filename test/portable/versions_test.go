@@ -1,33 +1,22 @@
 package portable
 
 import (
-	"regexp"
 	"testing"
 
 	"golang.org/x/mod/modfile"
 )
 
-// ofCluster matches the libraries whose versions go with a release of Kubernetes or Crossplane.
-var ofCluster = regexp.MustCompile(`^((sigs\.)?k8s\.io|go\.etcd\.io|github\.com/crossplane|github\.com/google/cel-go)\b`)
-
-// TestToolsShareLibraries with the product. With another version of one library, Go compiles everything above it again, which takes minutes.
+// TestToolsShareLibraries with the product or with Crossplane. With another version of one library, Go compiles everything above it again,
+// which takes minutes.
 func TestToolsShareLibraries(t *testing.T) {
-	const product, oldestCrossplane = ".", "test/support/tools"
-	for tool, clusterOf := range map[string]string{
-		"test/support/tools":               oldestCrossplane,
-		"test/support/tools/coredns":       oldestCrossplane,
-		"test/support/tools/addons":        oldestCrossplane,
-		"test/support/tools/helm-operator": oldestCrossplane,
-		"test/support/tools/crd-ref-docs":  product,
+	const product, crossplane = "go.mod", "test/support/tools/go.mod"
+	for tool, model := range map[string]string{
+		"crd-ref-docs": product, "versitygw": product, "coredns": crossplane, "addons": crossplane, "helm-operator": crossplane,
 	} {
-		models := map[string]map[string]string{product: requirements(t, product+"/go.mod"), clusterOf: requirements(t, clusterOf+"/go.mod")}
-		for library, version := range requirements(t, tool+"/go.mod") {
-			model := product
-			if ofCluster.MatchString(library) {
-				model = clusterOf
-			}
-			if want, shared := models[model][library]; shared && version != want {
-				t.Errorf("%s has %s %s, and %s/go.mod has %s: raise the lower one with go get", tool, library, version, model, want)
+		versions := requirements(t, model)
+		for library, version := range requirements(t, "test/support/tools/"+tool+"/go.mod") {
+			if want, shared := versions[library]; shared && version != want {
+				t.Errorf("%s has %s %s, and %s has %s: raise the lower one with go get", tool, library, version, model, want)
 			}
 		}
 	}

@@ -82,7 +82,10 @@ for tool in "$@"; do
       version=$(cd "$module" && go list -m -f '{{.Version}}' github.com/crossplane/cli/v2)
       variables="-X github.com/crossplane/crossplane-runtime/v2/pkg/version.version=$version"
       ;;
-    versitygw) package=github.com/versity/versitygw/cmd/versitygw ;;
+    versitygw)
+      module=$here/versitygw
+      package=github.com/versity/versitygw/cmd/versitygw
+      ;;
     restic)
       module=$here/../../../package/restic
       package=github.com/restic/restic/cmd/restic
