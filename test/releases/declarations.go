@@ -15,9 +15,9 @@ import (
 	"strings"
 
 	"golang.org/x/tools/go/packages"
+	"golang.org/x/tools/go/types/typeutil"
 	extv1 "k8s.io/apiextensions-api/pkg/apis/apiextensions/v1"
 	aliases "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
-	"golang.org/x/tools/go/types/typeutil"
 )
 
 const module = "github.com/function-chroma/function-chroma/"
@@ -190,7 +190,7 @@ func typeText(of types.Type) string {
 }
 
 // Kubernetes has moved the types of definitions. Programs can keep the old path, because it has aliases.
-var _ func(*extv1.CustomResourceDefinition, *extv1.JSON) = func(*aliases.CustomResourceDefinition, *aliases.JSON) {} //nolint:govet // This proves it.
+var _ func(*extv1.CustomResourceDefinition, *extv1.JSON) = func(*aliases.CustomResourceDefinition, *aliases.JSON) {} //nolint:govet,staticcheck // This proves it.
 
 // shortPath of a package, as the releases wrote it.
 func shortPath(of *types.Package) string {
