@@ -81,16 +81,18 @@ func TestContinuousBackupFollowsServer(t *testing.T) {
 	w := newContinuous(t)
 	w.wantContinuous("1 True ContinuousCurrent", "--interval=10s", image158)
 	server := w.pod("demo").UID
-	w.settleWith(image158, withContinuous, func(c *chroma.Chroma) {
+	// The next steps keep the interval: an API server refuses an apply that takes the last field out of an object.
+	often := func(c *chroma.Chroma) {
 		c.Spec.Backup.Continuous.Interval = &metav1.Duration{Duration: 2 * time.Second}
-	})
+	}
+	w.settleWith(image158, withContinuous, often)
 	w.wantContinuous("1 True ContinuousCurrent", "--interval=2s")
 	if limits := w.agentLimits(); w.pod("demo").UID != server || limits[0] != "watch 1 64Mi" {
 		t.Errorf("want the same server, and an agent with 1 CPU, got %v", limits)
 	}
-	w.settleWith(image158, withContinuous, func(c *chroma.Chroma) { c.Spec.Hibernate = true })
+	w.settleWith(image158, withContinuous, often, func(c *chroma.Chroma) { c.Spec.Hibernate = true })
 	w.wantContinuous("0 Unknown ContinuousPaused")
-	w.settleWith(image159, withContinuous)
+	w.settleWith(image159, withContinuous, often)
 	w.wantContinuous("1 True ContinuousCurrent", image159)
 	w.settleWith(image159, withBackup)
 	w.wantContinuous("none Unknown ContinuousDisabled")
