@@ -125,7 +125,7 @@ NO_RACE_TESTS := TestBuildAllocatesLittle|TestLimitsRefuseWithLittleMemory
 .PHONY: test-race
 test-race: $(RESTIC) $(VERSITYGW) ## Run the tests under the race detector, except those in NO_RACE.
 	except=$$(go list $(NO_RACE)); packages=$$(go list $(PACKAGES) | grep -vxF "$$except"); \
-	  CGO_ENABLED=1 $(TEST) -race -p 4 -timeout 60m -skip '$(NO_RACE_TESTS)' $$packages
+	  CGO_ENABLED=1 $(TEST) -race -p 4 -timeout 120m -skip '$(NO_RACE_TESTS)' $$packages
 
 .PHONY: test-race-ci
 test-race-ci: ## Run the quick tests of the proxy and the gateway under the race detector.
