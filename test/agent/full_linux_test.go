@@ -19,6 +19,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/brake"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/report"
@@ -316,6 +317,26 @@ func TestBrakeDoesNotStopPlainChroma(t *testing.T) {
 	must(t, f.addBatch())
 	f.wantKept(f.chroma)
 	server.StopClean(t, running)
+}
+
+// Another program can take the last byte, and so can the server if the agent falls behind.
+func TestVolumeWithoutFreeByteIsReported(t *testing.T) {
+	t.Parallel()
+	skip.Below(t, level.Merge)
+	f := &filling{shipping: &shipping{fixture: newFixture(t, version)}}
+	mountSmall(t, f.folder, 80, 0)
+	f.fixture = f.start(10)
+	f.await("space for the next state", func() bool {
+		spare, err := os.Stat(filepath.Join(f.folder, state.File+".new"))
+		return err == nil && spare.Size() > 0
+	})
+	foreign := filepath.Join(f.folder, "foreign")
+	if err := os.WriteFile(foreign, make([]byte, 80<<20), 0o600); !errors.Is(err, unix.ENOSPC) {
+		t.Fatalf("want no space left, got %v", err)
+	}
+	f.await("the report of a full volume", func() bool { return f.needs().Full })
+	must(t, os.Remove(foreign))
+	f.await("the end of that report", func() bool { return !f.needs().Full })
 }
 
 func TestRepairOnFullVolume(t *testing.T) {

@@ -30,6 +30,11 @@ func Sync(folder string) error {
 	})
 }
 
+// Exchange the names of two files in one step. Some file systems, like NFS, cannot.
+func Exchange(a, b string) error {
+	return unix.RenamexNp(a, b, unix.RENAME_SWAP)
+}
+
 // BirthTime of a file. If the file system does not know it, it is the year 1970.
 func BirthTime(path string) time.Time {
 	file := unix.Stat_t{}

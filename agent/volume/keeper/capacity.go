@@ -100,6 +100,11 @@ func (g *Gauge) Look(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
+	if !next.Until.IsZero() {
+		g.State.Lock()
+		_ = state.Reserve(g.Folder) // On a full volume, it is too late. The next look tries again.
+		g.State.Unlock()
+	}
 	var writeErr error // A volume on which even this write fails must still be reported.
 	if next != stored {
 		how := sqlite.Write{Timeout: time.Second, WithoutReaders: true, Insist: 5 * time.Second, Stop: ctx.Done()}

@@ -7,6 +7,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+
+	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
 )
 
 // File is the file beside the database that stores the state.
@@ -60,22 +62,45 @@ func Write(folder string, s State) (err error) {
 		return err
 	}
 	path := filepath.Join(folder, File)
-	file, err := os.Create(path + ".new")
+	isReserved := hasReserve(path)
+	file, err := os.OpenFile(path+".new", os.O_WRONLY|os.O_CREATE, 0o666) //nolint:gosec // The umask applies, as for the server's files.
 	if err != nil {
 		return err
 	}
 	_, err = file.Write(text)
-	if err := errors.Join(err, file.Sync(), file.Close()); err != nil {
+	if err := errors.Join(err, file.Truncate(int64(len(text))), file.Sync(), file.Close()); err != nil {
 		return err
 	}
-	if err := os.Rename(path+".new", path); err != nil {
-		return err
+	// The old file becomes the reserve. If it were deleted, another writer could take its space.
+	if !isReserved || filesystem.Exchange(path+".new", path) != nil {
+		if err := os.Rename(path+".new", path); err != nil {
+			return err
+		}
 	}
 	names, err := os.Open(folder)
 	if err != nil {
 		return err
 	}
 	return errors.Join(names.Sync(), names.Close())
+}
+
+// Reserve space for all later calls of Write, so that a volume without a free byte can still be noted as full.
+// No Write may run meanwhile.
+func Reserve(folder string) error {
+	path := filepath.Join(folder, File)
+	if hasReserve(path) {
+		return nil
+	}
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(path+".new", text, 0o666) //nolint:gosec // It becomes the file.
+}
+
+func hasReserve(path string) bool {
+	reserve, err := os.Stat(path + ".new")
+	return err == nil && reserve.Size() > 0
 }
 
 // Update the file of a volume.

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -40,5 +41,21 @@ func TestStoredKeys(t *testing.T) {
 	}
 	if diff := cmp.Diff(full, read) + cmp.Diff(want, got); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
+	}
+}
+
+func TestWriteKeepsTheReserve(t *testing.T) {
+	folder := t.TempDir()
+	if err := errors.Join(Write(folder, State{}), Reserve(folder)); err != nil {
+		t.Fatal(err)
+	}
+	// Each text overwrites the one before the last, which can be longer or shorter.
+	for _, length := range []int{5000, 1, 2, 300, 0} {
+		want := strings.Repeat("x", length)
+		err := Write(folder, State{CompactionFailure: want})
+		got, readErr := Read(folder)
+		if diff := cmp.Diff(want, got.CompactionFailure); diff != "" || err != nil || readErr != nil || !hasReserve(filepath.Join(folder, File)) {
+			t.Errorf("want a reserve after %d letters: %v, %v: -want, +got:\n%.200s", length, err, readErr, diff)
+		}
 	}
 }
