@@ -34,6 +34,15 @@ type Situation struct {
 	Now     time.Time
 }
 
+// LessSpent takes off what the server has spent of the stored budget while this one was planned. An agent with little
+// CPU can need seconds for that.
+func (b Budget) LessSpent(before, now Budget) Budget {
+	if !now.Until.IsZero() {
+		b.Bytes = max(0, b.Bytes-max(0, before.Bytes-now.Bytes))
+	}
+	return b
+}
+
 // Plan returns the next budget, and whether the volume is full. The budget is the stored one unless that is far off,
 // because each write beside the server makes its requests wait.
 //

@@ -91,3 +91,18 @@ func TestLargestBatch(t *testing.T) {
 		}
 	}
 }
+
+func TestLessSpent(t *testing.T) {
+	of := func(bytes int64) Budget { return Budget{Bytes: bytes, Batch: 5, Until: time.Unix(1, 0)} }
+	for name, tc := range map[string]struct{ before, now, want Budget }{
+		"NoWrite":       {of(50), of(50), of(100)},
+		"Writes":        {of(50), of(20), of(70)},
+		"MoreThanIsNew": {of(500), of(20), of(0)},
+		"FirstBudget":   {Budget{}, Budget{}, of(100)},
+		"EndedByStart":  {of(50), Budget{}, of(100)},
+	} {
+		if diff := cmp.Diff(tc.want, of(100).LessSpent(tc.before, tc.now)); diff != "" {
+			t.Errorf("%s: -want, +got:\n%s", name, diff)
+		}
+	}
+}

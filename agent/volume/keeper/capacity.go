@@ -100,15 +100,19 @@ func (g *Gauge) Look(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	if !next.Until.IsZero() {
-		g.State.Lock()
-		_ = state.Reserve(g.Folder) // On a full volume, it is too late. The next look tries again.
-		g.State.Unlock()
-	}
 	var writeErr error // A volume on which even this write fails must still be reported.
 	if next != stored {
 		how := sqlite.Write{Timeout: time.Second, WithoutReaders: true, Insist: 5 * time.Second, Stop: ctx.Done()}
-		writeErr = db.Write(ctx, how, func(db sqlite.Writer) error { return brake.Write(ctx, db, next, g.Name) })
+		writeErr = db.Write(ctx, how, func(db sqlite.Writer) error {
+			current, err := brake.Read(ctx, db)
+			if err != nil {
+				return err
+			}
+			return brake.Write(ctx, db, next.LessSpent(stored, current), g.Name)
+		})
+	}
+	if !next.Until.IsZero() {
+		_ = state.Reserve(g.Folder, g.State) // On a full volume, it is too late. The next look tries again.
 	}
 	if s.Needs.Memory > 0 { // The need lasts although the server has yet to load its indexes.
 		var estimate int64
@@ -145,6 +149,7 @@ func (g *Gauge) planBrake(
 	ctx context.Context, db sqlite.Reader, s state.State, now *needs.Observation,
 ) (stored, next brake.Budget, err error) {
 	at := brake.Situation{WasFull: !g.fullSince.IsZero() || s.Needs.Full, Now: time.Now()}
+	stored, readErr := brake.Read(ctx, db) // It comes first, so that it counts each write that the space lacks.
 	at.Disk, err = sqlite.Space(ctx, db)
 	isNear := !brake.IsFarFromFull(at.Disk)
 	if err == nil && isNear {
@@ -153,7 +158,6 @@ func (g *Gauge) planBrake(
 	if err == nil && isNear {
 		at.Tables, err = g.tables.get(func() (brake.Tables, error) { return brake.ReadTables(ctx, db) })
 	}
-	stored, readErr := brake.Read(ctx, db)
 	starts, startsErr := chromadb.Starts(ctx, db)
 	if err := errors.Join(err, readErr, startsErr); err != nil {
 		return stored, stored, err

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"sync"
 
 	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
 )
@@ -85,12 +86,14 @@ func Write(folder string, s State) (err error) {
 }
 
 // Reserve space for all later calls of Write, so that a volume without a free byte can still be noted as full.
-// No Write may run meanwhile.
-func Reserve(folder string) error {
+// The lock is the one that callers of Write hold.
+func Reserve(folder string, lock sync.Locker) error {
 	path := filepath.Join(folder, File)
 	if hasReserve(path) {
 		return nil
 	}
+	lock.Lock()
+	defer lock.Unlock()
 	text, err := os.ReadFile(path)
 	if err != nil {
 		return err

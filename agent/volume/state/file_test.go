@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"reflect"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -46,7 +47,7 @@ func TestStoredKeys(t *testing.T) {
 
 func TestWriteKeepsTheReserve(t *testing.T) {
 	folder := t.TempDir()
-	if err := errors.Join(Write(folder, State{}), Reserve(folder)); err != nil {
+	if err := errors.Join(Write(folder, State{}), Reserve(folder, &sync.Mutex{})); err != nil {
 		t.Fatal(err)
 	}
 	// Each text overwrites the one before the last, which can be longer or shorter.
