@@ -32,7 +32,7 @@ func Sync(folder string) error {
 
 // Exchange the names of two files in one step. Some file systems, like NFS, cannot.
 func Exchange(a, b string) error {
-	return unix.RenamexNp(a, b, unix.RENAME_SWAP)
+	return os.NewSyscallError("renamex_np", unix.RenamexNp(a, b, unix.RENAME_SWAP))
 }
 
 // BirthTime of a file. If the file system does not know it, it is the year 1970.

@@ -32,7 +32,7 @@ func Sync(folder string) error {
 
 // Exchange the names of two files in one step. Some file systems, like NFS, cannot.
 func Exchange(a, b string) error {
-	return unix.Renameat2(unix.AT_FDCWD, a, unix.AT_FDCWD, b, unix.RENAME_EXCHANGE)
+	return os.NewSyscallError("renameat2", unix.Renameat2(unix.AT_FDCWD, a, unix.AT_FDCWD, b, unix.RENAME_EXCHANGE))
 }
 
 // BirthTime of a file. If the file system does not know it, it is the year 1970.

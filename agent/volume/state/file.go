@@ -63,8 +63,14 @@ func Write(folder string, s State) (err error) {
 		return err
 	}
 	path := filepath.Join(folder, File)
-	isReserved := hasReserve(path)
-	file, err := os.OpenFile(path+".new", os.O_WRONLY|os.O_CREATE, 0o666) //nolint:gosec // The umask applies, as for the server's files.
+	file, err := os.OpenFile(path+".new", os.O_WRONLY, 0)
+	isReserved := err == nil
+	if errors.Is(err, fs.ErrPermission) { // The reserve can be from a Pod with another user.
+		_ = os.Remove(path + ".new")
+	}
+	if !isReserved {
+		file, err = os.Create(path + ".new")
+	}
 	if err != nil {
 		return err
 	}

@@ -60,3 +60,12 @@ func TestWriteKeepsTheReserve(t *testing.T) {
 		}
 	}
 }
+
+func TestWriteReplacesAReserveThatItCannotOpen(t *testing.T) {
+	folder := t.TempDir()
+	err := os.WriteFile(filepath.Join(folder, File+".new"), []byte("{}"), 0o400)
+	err = errors.Join(err, Write(folder, State{CompactionFailure: "new"}))
+	if got, readErr := Read(folder); got.CompactionFailure != "new" || err != nil || readErr != nil {
+		t.Errorf("want the new state, got %+v: %v, %v", got, err, readErr)
+	}
+}
