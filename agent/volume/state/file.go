@@ -4,10 +4,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"sync"
+
+	"golang.org/x/sys/unix"
 
 	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
 )
@@ -35,7 +38,7 @@ func (s State) Encode() ([]byte, error) {
 
 // Read the state of a volume. Without a readable file, it vouches for nothing.
 func Read(folder string) (State, error) {
-	text, err := os.ReadFile(filepath.Join(folder, File))
+	text, err := readWhole(filepath.Join(folder, File))
 	if errors.Is(err, fs.ErrNotExist) {
 		return State{}, nil
 	}
@@ -74,6 +77,9 @@ func Write(folder string, s State) (err error) {
 	if err != nil {
 		return err
 	}
+	if isReserved {
+		_ = unix.Flock(int(file.Fd()), unix.LOCK_EX) // See readWhole.
+	}
 	_, err = file.Write(text)
 	if err := errors.Join(err, file.Truncate(int64(len(text))), file.Sync(), file.Close()); err != nil {
 		return err
@@ -89,6 +95,18 @@ func Write(folder string, s State) (err error) {
 		return err
 	}
 	return errors.Join(names.Sync(), names.Close())
+}
+
+// readWhole locks the file, because it can become the reserve meanwhile, which Write overwrites. A file system
+// without locks is still read.
+func readWhole(path string) ([]byte, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	_ = unix.Flock(int(file.Fd()), unix.LOCK_SH)
+	text, err := io.ReadAll(file)
+	return text, errors.Join(err, file.Close())
 }
 
 // Reserve space for all later calls of Write, so that a volume without a free byte can still be noted as full.

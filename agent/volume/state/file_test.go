@@ -1,6 +1,7 @@
 package state
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"os"
@@ -8,9 +9,13 @@ import (
 	"reflect"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/function-chroma/function-chroma/test/support/level"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // Released agents read and write these keys. Each field needs a value here, so that a new one gets its place.
@@ -62,10 +67,49 @@ func TestWriteKeepsTheReserve(t *testing.T) {
 }
 
 func TestWriteReplacesAReserveThatItCannotOpen(t *testing.T) {
-	folder := t.TempDir()
+	const folder, nobody = ".", 65534
+	t.Chdir(t.TempDir())
+	if os.Geteuid() == 0 { // Root can open each file.
+		if err := errors.Join(os.Chmod(folder, 0o777), syscall.Seteuid(nobody)); err != nil {
+			t.Fatal(err)
+		}
+		defer syscall.Seteuid(0)
+	}
 	err := os.WriteFile(filepath.Join(folder, File+".new"), []byte("{}"), 0o400)
 	err = errors.Join(err, Write(folder, State{CompactionFailure: "new"}))
 	if got, readErr := Read(folder); got.CompactionFailure != "new" || err != nil || readErr != nil {
 		t.Errorf("want the new state, got %+v: %v, %v", got, err, readErr)
 	}
+}
+
+// A slow reader can still have the file open that has become the reserve.
+func TestReadSeesWholeStatesBesideWrites(t *testing.T) {
+	skip.Below(t, level.Merge)
+	folder := t.TempDir()
+	write := func(length int) {
+		if err := Write(folder, State{CompactionFailure: strings.Repeat("x", length)}); err != nil {
+			t.Error(err)
+		}
+	}
+	write(1)
+	if err := Reserve(folder, &sync.Mutex{}); err != nil {
+		t.Fatal(err)
+	}
+	var readers sync.WaitGroup
+	ctx, stop := context.WithCancel(t.Context())
+	for range 8 {
+		readers.Go(func() {
+			for ctx.Err() == nil {
+				if got, err := Read(folder); got.CompactionFailure == "" || err != nil {
+					t.Errorf("want a state that was written, got an empty one: %v", err)
+					stop()
+				}
+			}
+		})
+	}
+	for i := 0; i < 100 && ctx.Err() == nil; i++ {
+		write(1 + i%3*20_000)
+	}
+	stop()
+	readers.Wait()
 }
