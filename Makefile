@@ -121,8 +121,6 @@ NO_RACE += ./test/history
 NO_RACE += ./test/scenarios/...
 # These tests count allocations, and the race detector adds some.
 NO_RACE_TESTS := TestBuildAllocatesLittle|TestLimitsRefuseWithLittleMemory
-# These want each deletion on a full volume to succeed at once. An agent as slow as with the race detector meets a limit in docs/guides/growth.md.
-NO_RACE_TESTS := $(NO_RACE_TESTS)|TestDeletionEndsFullVolume|TestOtherDataFillsNoVolume
 
 .PHONY: test-race
 test-race: $(RESTIC) $(VERSITYGW) ## Run the tests under the race detector, except those in NO_RACE.
