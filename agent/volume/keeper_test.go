@@ -16,6 +16,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/function-chroma/function-chroma/agent/volume/brake"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
 	"github.com/function-chroma/function-chroma/agent/volume/keeper"
@@ -129,7 +130,11 @@ func (n *nightly) keep(history time.Duration) {
 
 // look at the free space, and set the brake.
 func (n *nightly) look() {
-	gauge := keeper.Gauge{Folder: n.folder, Name: "apps/demo-1", State: &sync.Mutex{}, Memory: func() (_, _ int64) { return 0, 0 }}
+	n.lookWith(brake.NewGuard(n.folder))
+}
+
+func (n *nightly) lookWith(guard *brake.Guard) {
+	gauge := keeper.Gauge{Folder: n.folder, Name: "apps/demo-1", Guard: guard, State: &sync.Mutex{}, Memory: func() (_, _ int64) { return 0, 0 }}
 	must(n.t, gauge.Look(n.t.Context()))
 }
 

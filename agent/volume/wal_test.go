@@ -13,6 +13,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/function-chroma/function-chroma/agent/volume/brake"
+	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
@@ -64,12 +66,12 @@ func (n *nightly) keepReading() (stop func() error) {
 // largeVectors make the WAL grow quickly.
 const largeVectors = 100_000
 
-// The requests that read and then write would fail if the trimmer had the write lock meanwhile. They run between the other writes, which
-// would make them fail too. No other test runs beside it, because a trimmer that loses the CPU at one point can fail a request.
+// The requests that read and then write would fail if the guard had the write lock meanwhile. They run between the other writes, which
+// would make them fail too. No other test runs beside it, because a guard that loses the CPU at one point can fail a request.
 func TestWALStaysSmallWhileReadsOverlap(t *testing.T) {
 	n := startNightly(t, t.TempDir(), largeVectors)
 	stopReading, deadline := n.keepReading(), time.Now().Add(3*time.Minute)
-	trimmer := sqlite.Trimmer{Folder: n.folder}
+	guard := brake.NewGuard(n.folder)
 	var failures []string
 	for range scaled(10) {
 		for n.walSize() <= sqlite.LargeWAL {
@@ -79,7 +81,7 @@ func TestWALStaysSmallWhileReadsOverlap(t *testing.T) {
 		}
 		stopRequesting := n.keepRequesting()
 		for n.walSize() > sqlite.LargeWAL && time.Now().Before(deadline) {
-			must(t, trimmer.Trim(t.Context()))
+			must(t, guard.Look(t.Context()))
 			time.Sleep(20 * time.Millisecond)
 		}
 		failures = append(failures, stopRequesting()...)
@@ -97,14 +99,14 @@ func TestWALStaysSmallWhileReadsOverlap(t *testing.T) {
 }
 
 // A backup reads for minutes, in the same process.
-func TestTrimmerLeavesLongReaderAlone(t *testing.T) {
+func TestGuardLeavesLongReaderAlone(t *testing.T) {
 	t.Parallel()
 	n := startNightly(t, t.TempDir(), largeVectors)
 	n.growWAL()
 	backup, err := sqlite.OpenRunning(t.Context(), n.folder)
 	must(t, err)
 	defer backup.Close()
-	trimmer, got := sqlite.Trimmer{Folder: n.folder}, map[string]any{}
+	guard, got := brake.NewGuard(n.folder), map[string]any{}
 	const entries = `SELECT count(*) FROM embeddings_queue`
 	must(t, backup.Snapshot(t.Context(), func() (err error) {
 		if _, err := backup.Number(t.Context(), entries); err != nil {
@@ -113,19 +115,135 @@ func TestTrimmerLeavesLongReaderAlone(t *testing.T) {
 		for n.walSize() <= sqlite.LargeWAL {
 			n.growWAL()
 		}
-		// The trimmer opens this file only to keep requests waiting. SQLite has it open once.
+		// The guard opens this file only to keep requests waiting. SQLite has it open once.
 		locks := filepath.Join(n.folder, sqlite.Database+"-shm")
 		for range 5 {
-			err = errors.Join(err, trimmer.Trim(t.Context()))
+			err = errors.Join(err, guard.Look(t.Context()))
 		}
 		got["TookMarks"], got["LargeDuringBackup"] = timesOpen(t, locks) > 1, n.walSize() > sqlite.LargeWAL
 		seen, readErr := backup.Number(t.Context(), entries)
 		got["EntriesOfBackup"] = seen
 		return errors.Join(err, readErr)
 	}))
-	must(t, trimmer.Trim(t.Context()))
+	must(t, guard.Look(t.Context()))
 	got["SizeAfterwards"] = n.walSize()
 	want := map[string]any{"TookMarks": false, "LargeDuringBackup": true, "EntriesOfBackup": int64(1), "SizeAfterwards": int64(0)}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("-want, +got:\n%s", diff)
+	}
+}
+
+// startFull fills the volume with a file, after the server has written old entries for a compaction.
+func startFull(t *testing.T) (*nightly, *brake.Guard) {
+	t.Helper()
+	folder, _ := smallVolume(t)
+	n, guard := startNightly(t, folder, 2), brake.NewGuard(folder)
+	t.Cleanup(func() { must(t, guard.Close()) })
+	n.write(3)
+	disk, err := filesystem.Read(folder)
+	must(t, err)
+	must(t, os.WriteFile(filepath.Join(folder, filler), make([]byte, int(disk.Free-disk.Size/12)), 0o600))
+	n.lookWith(guard)
+	return n, guard
+}
+
+// deleteBeyondShare deletes single records until the WAL has outgrown its share. Most of them do not exist.
+func (n *nightly) deleteBeyondShare() {
+	disk, err := filesystem.Read(n.folder)
+	must(n.t, err)
+	share := brake.ShareOfWAL(disk, n.walSize(), 0)
+	for i := 1; i == 1 || n.walSize() <= share.Largest+share.Largest/8; i++ {
+		must(n.t, n.chroma.Delete(n.t.Context(), n.collection, client.Selection{IDs: []string{fmt.Sprint(90 + i)}}))
+	}
+}
+
+// whileReading runs a function beside an open read transaction, like that of a backup.
+func (n *nightly) whileReading(run func()) {
+	reader, err := sqlite.OpenRunning(n.t.Context(), n.folder)
+	must(n.t, err)
+	defer reader.Close()
+	must(n.t, reader.Snapshot(n.t.Context(), func() error {
+		_, err := reader.Number(n.t.Context(), `SELECT count(*) FROM embeddings_queue`)
+		run()
+		return err
+	}))
+}
+
+// Otherwise an import during a backup would leave no room for the checkpoint after it.
+func TestSpaceCountsPagesThatAwaitCheckpoint(t *testing.T) {
+	t.Parallel()
+	folder, _ := smallVolume(t)
+	n := startNightly(t, folder, 4000)
+	db, err := sqlite.OpenRunning(t.Context(), folder)
+	must(t, err)
+	defer db.Close()
+	var predicted filesystem.Space
+	n.whileReading(func() {
+		n.write(2)
+		predicted, err = sqlite.Space(t.Context(), db)
+		must(t, err)
+	})
+	_, err = db.Checkpoint(t.Context(), sqlite.CheckpointPassive)
+	must(t, err)
+	after, err := filesystem.Read(folder)
+	must(t, err)
+	if diff := cmp.Diff(after.Free, predicted.Free); diff != "" {
+		t.Errorf("the free space after the checkpoint: -real, +predicted:\n%s", diff)
+	}
+}
+
+func TestShortReaderPausesNothing(t *testing.T) {
+	t.Parallel()
+	skip.Below(t, level.Merge)
+	n, guard := startFull(t)
+	var looking sync.WaitGroup
+	var err error
+	n.whileReading(func() {
+		n.deleteBeyondShare()
+		looking.Go(func() { err = guard.Look(t.Context()) })
+		time.Sleep(100 * time.Millisecond) // The reader outlasts an ordinary attempt.
+	})
+	looking.Wait()
+	must(t, err)
+	if diff := cmp.Diff([]any{false, int64(0)}, []any{guard.IsPausing(), n.walSize()}); diff != "" {
+		t.Errorf("the pause and the size of the WAL: -want, +got:\n%s", diff)
+	}
+}
+
+func TestLongReaderPausesChanges(t *testing.T) {
+	t.Parallel()
+	skip.Below(t, level.Merge)
+	n, guard := startFull(t)
+	got := map[string]bool{}
+	isRefused := func() bool {
+		err := n.chroma.Delete(t.Context(), n.collection, client.Selection{IDs: []string{"0"}})
+		if err != nil && !strings.Contains(err.Error(), brake.MessageForPause("apps/demo-1")) {
+			t.Fatalf("want the error of the pause, got %v", err)
+		}
+		return err != nil
+	}
+	compacts := func() bool {
+		before := n.entries()
+		n.keep(0)
+		return n.entries() < before
+	}
+	n.whileReading(func() {
+		n.deleteBeyondShare()
+		must(t, guard.Look(t.Context()))
+		got["RefusesAtOnce"] = isRefused()
+		must(t, guard.Look(t.Context()))
+		n.lookWith(guard)
+		got["RefusesWithNextBudget"], got["CompactsDuringPause"] = isRefused(), compacts()
+		found, err := n.chroma.Get(t.Context(), n.collection, client.Selection{IDs: []string{"0"}})
+		got["Reads"] = err == nil && len(found.IDs) == 1
+	})
+	must(t, guard.Look(t.Context()))
+	n.lookWith(guard)
+	got["RefusesAfterwards"], got["CompactsAfterwards"] = isRefused(), compacts()
+	want := map[string]bool{
+		"RefusesAtOnce": true, "RefusesWithNextBudget": true, "CompactsDuringPause": false, "Reads": true,
+		"RefusesAfterwards": false, "CompactsAfterwards": true,
+	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
 	}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -16,8 +17,10 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"golang.org/x/sys/unix"
 
+	"github.com/function-chroma/function-chroma/agent/backupport"
 	"github.com/function-chroma/function-chroma/agent/volume/brake"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -220,6 +223,42 @@ func TestDeletionEndsFullVolume(t *testing.T) {
 		}
 		f.wantKept(f.chroma)
 	}
+}
+
+// A backup keeps each later write in the WAL, so deletions alone could fill the volume.
+func TestDeletionsDuringBackupFillNoVolume(t *testing.T) {
+	skip.Below(t, level.All)
+	f := startFilling(t, version)
+	f.fill()
+	f.awaitSaved()
+	f.environment(f.secret)
+	export, err := backupport.Client{URL: "https://" + f.backups}.Request(t.Context(), http.MethodGet, report.PathExport)
+	must(t, err)
+	defer export.Body.Close()
+	copied := slices.Clone(f.kept)
+	deleteBatch := func() error {
+		err := f.chroma.Delete(t.Context(), f.collection, client.Selection{IDs: wide(f.kept[0]).IDs})
+		if err == nil {
+			f.kept = f.kept[1:]
+		} else if !strings.Contains(err.Error(), brake.MessageForPause(f.folder)) {
+			t.Fatalf("want the error of the pause, got %v", err)
+		}
+		return err
+	}
+	for deleteBatch() == nil {
+		if len(f.kept) == 1 {
+			t.Fatal("want a pause, because the WAL of all deletions does not fit")
+		}
+	}
+	f.wantKept(f.chroma)
+
+	restored := t.TempDir()
+	must(t, snapshot.Import(restored, export.Body))
+	if got := f.number(restored, `SELECT count(*) FROM embeddings WHERE segment_id IN (SELECT id FROM segments)`); got != int64(len(copied)*wideBatch) {
+		t.Errorf("want %d records in the backup, got %d", len(copied)*wideBatch, got)
+	}
+	f.await("a deletion after the backup", func() bool { return deleteBatch() == nil })
+	f.wantKept(f.chroma)
 }
 
 // Each shape of data needs space in other files than the vectors do.

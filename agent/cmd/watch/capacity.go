@@ -7,13 +7,14 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/node"
 	"github.com/function-chroma/function-chroma/agent/openfiles"
+	"github.com/function-chroma/function-chroma/agent/volume/brake"
 	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 )
 
 // followCapacity of the volume and the memory until the Pod ends.
-func (s *sidecar) followCapacity(ctx context.Context, server *openfiles.Raiser, log func(error)) {
+func (s *sidecar) followCapacity(ctx context.Context, server *openfiles.Raiser, guard *brake.Guard, log func(error)) {
 	gauge := keeper.Gauge{
-		Folder: s.Folder, Name: node.VolumeName(s.Folder), State: s.state, Changed: s.needs,
+		Folder: s.Folder, Name: node.VolumeName(s.Folder), Guard: guard, State: s.state, Changed: s.needs,
 		Memory: func() (used, limit int64) { return server.Memory(), node.MemoryLimit() },
 	}
 	for logged := ""; ; {

@@ -3,33 +3,26 @@ package watch
 import (
 	"context"
 	"fmt"
-	"time"
 
-	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/agent/volume/brake"
 )
 
-const (
-	// trimInterval is how often watch looks at the size of the WAL.
-	trimInterval = 250 * time.Millisecond
-	// trimRetry is the pause after an error, which the log would otherwise have four times a second.
-	trimRetry = time.Minute
-)
-
-// trimWAL until the Pod ends.
-func (s *sidecar) trimWAL(ctx context.Context, log func(error)) {
-	trimmer := sqlite.Trimmer{Folder: s.Folder}
-	for pause := trimInterval; ; {
+// guardWAL until the Pod ends.
+func (s *sidecar) guardWAL(ctx context.Context, guard *brake.Guard, log func(error)) {
+	defer func() { _ = guard.Close() }() // Each of its writes has ended.
+	for logged := ""; ; {
+		guard.Wait(ctx)
 		select {
 		case <-ctx.Done():
 			return
 		case <-s.lost:
 			return
-		case <-time.After(pause):
+		default:
 		}
-		pause = trimInterval
-		if err := trimmer.Trim(ctx); err != nil && ctx.Err() == nil {
+		// The log would otherwise have a lasting error four times a second.
+		if err := guard.Look(ctx); err != nil && ctx.Err() == nil && err.Error() != logged {
+			logged = err.Error()
 			log(fmt.Errorf("cannot empty the WAL: %w", err))
-			pause = trimRetry
 		}
 	}
 }

@@ -25,6 +25,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/openfiles"
 	"github.com/function-chroma/function-chroma/agent/termination"
 	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/brake"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 	"github.com/function-chroma/function-chroma/agent/volume/loss"
@@ -142,8 +143,9 @@ func (s *sidecar) run(ctx context.Context, out io.Writer, log func(error)) error
 	go s.watchForStall(ctx, log)
 	go s.watchForDamage(ctx, log)
 	go s.watchForLoss(ctx)
-	go s.trimWAL(ctx, log)
-	go s.followCapacity(ctx, files, log)
+	guard := brake.NewGuard(s.Folder)
+	go s.guardWAL(ctx, guard, log)
+	go s.followCapacity(ctx, files, guard, log)
 	s.keep(ctx, log)
 	if ctx.Err() != nil && s.InPod() && s.steps != nil {
 		fmt.Fprintln(out, s.steps.stopper.Wait(s.serverEnded()))

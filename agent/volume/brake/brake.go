@@ -47,6 +47,7 @@ WHEN old.dimension IS NULL BEGIN
 END;
 CREATE TRIGGER IF NOT EXISTS function_chroma_budget_deleting BEFORE INSERT ON embeddings_queue
 WHEN new.rowid < 0 AND new.operation = %[1]d BEGIN
+	SELECT RAISE(ABORT, '%[4]s') FROM function_chroma_budget WHERE batch = 0 AND until > unixepoch();
 	SELECT RAISE(ABORT, '%[3]s') FROM function_chroma_budget WHERE pending >= batch AND until > unixepoch();
 	UPDATE function_chroma_budget SET pending = pending + 1;
 END;
@@ -71,11 +72,17 @@ func MessageForDeletion(volume string) string {
 		"Delete them by their IDs in smaller batches, or enlarge the volume."
 }
 
+// MessageForPause is the error for a deletion while a Guard pauses all changes.
+func MessageForPause(volume string) string {
+	return "The volume " + volume + " has no room for more deletions while a backup or another long read runs, " +
+		"so nothing was deleted. Repeat the request in a minute, or enlarge the volume."
+}
+
 // A Budget is what the server may still write.
 type Budget struct {
 	// Bytes that new entries may take.
 	Bytes int64
-	// Batch is the number of records that one request may write or delete.
+	// Batch is the number of records that one request may write or delete. It is 0 during a pause.
 	Batch int64
 	// Until is when the budget ends. Zero: there is no brake.
 	Until time.Time
@@ -104,13 +111,28 @@ func Write(ctx context.Context, db sqlite.Writer, budget Budget, volume string) 
 	}
 	volume = strings.ReplaceAll(volume, "'", "''")
 	return db.Transaction(ctx, func() error {
-		script := fmt.Sprintf(schema, chromadb.OpDelete, Message(volume), MessageForDeletion(volume))
+		script := fmt.Sprintf(schema, chromadb.OpDelete,
+			Message(volume), MessageForDeletion(volume), MessageForPause(volume))
 		if err := db.Exec(ctx, script); err != nil {
 			return fmt.Errorf("cannot limit the writes to a full volume: %w", err)
 		}
 		return db.Exec(ctx, `INSERT OR REPLACE INTO function_chroma_budget VALUES (1, ?, ?, ?, ?, 0)`,
 			budget.Bytes, budget.Batch, budget.Until.Unix(), budget.Starts)
 	})
+}
+
+// pause all changes of records until the next budget. It writes nothing if there is no brake.
+func pause(ctx context.Context, db sqlite.Writer) error {
+	if stored, err := Read(ctx, db); err != nil || stored.Until.IsZero() {
+		return err
+	}
+	return db.Exec(ctx, `UPDATE function_chroma_budget SET batch = 0`)
+}
+
+// IsPaused says whether the WAL has no room, so that the agent must not compact either.
+func IsPaused(ctx context.Context, db sqlite.Reader) (bool, error) {
+	stored, err := Read(ctx, db)
+	return stored.Batch == 0 && stored.Until.After(time.Now()), err
 }
 
 // Remove the brake. It writes nothing if there is none.

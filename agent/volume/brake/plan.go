@@ -27,8 +27,12 @@ func IsFarFromFull(disk filesystem.Space) bool { return Room(disk, 0) > 2*nearEn
 type Situation struct {
 	Disk    filesystem.Space
 	Unsaved int64
-	Tables  Tables
-	Stored  Budget
+	// WAL is the size of its file.
+	WAL    int64
+	Tables Tables
+	Stored Budget
+	// Paused says that the Guard has paused all changes of records.
+	Paused bool
 	// WasFull is the last result.
 	WasFull bool
 	Now     time.Time
@@ -54,14 +58,17 @@ func Plan(s Situation) (next Budget, full bool) {
 		return Budget{}, false
 	}
 	until := s.Now.Add(lease).Truncate(time.Second)
-	next = Budget{Bytes: room + margin, Batch: s.Tables.largestBatch(s.Disk), Until: until}
+	next = Budget{Bytes: room + margin, Until: until}
+	if !s.Paused { // The Guard is about to empty a WAL that has taken more than its share.
+		next.Batch = s.Tables.largestBatch(max(s.Disk.Free, float64(ShareOfWAL(s.Disk, s.WAL, s.Unsaved).Spare)))
+	}
 	if full = room <= 0 || s.WasFull && room < margin/2; full {
 		next.Bytes = 0
 	}
 	isFresh := s.Stored.Until.Sub(s.Now) > lease/2 && s.Stored.Until.Sub(s.Now) <= lease
 	isClose := s.Stored.Bytes >= max(next.Bytes*3/4, min(next.Bytes, margin)) &&
 		s.Stored.Bytes <= next.Bytes+min(margin, next.Bytes)/2
-	hasSameBatch := s.Stored.Batch >= next.Batch/2 && s.Stored.Batch <= next.Batch*9/8
+	hasSameBatch := s.Stored.Batch >= (next.Batch+1)/2 && s.Stored.Batch <= next.Batch*9/8
 	if isFresh && isClose && hasSameBatch {
 		return s.Stored, full
 	}

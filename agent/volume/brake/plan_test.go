@@ -86,7 +86,53 @@ func TestLargestBatch(t *testing.T) {
 		"NoRecords":   {Tables{Size: megabyte}, 0, math.MaxInt32},
 	}
 	for name, tc := range cases {
-		if diff := cmp.Diff(tc.want, tc.tables.largestBatch(filesystem.Space{Free: tc.free})); diff != "" {
+		if diff := cmp.Diff(tc.want, tc.tables.largestBatch(tc.free)); diff != "" {
+			t.Errorf("%s: -want, +got:\n%s", name, diff)
+		}
+	}
+}
+
+func TestPlanOfBatch(t *testing.T) {
+	const megabyte = 1 << 20
+	now := time.Unix(1_800_000_000, 0)
+	// One record takes three pages of the WAL and a little more.
+	tables := Tables{Size: 900 * megabyte, Records: 1 << 30, Rows: 1}
+	for name, tc := range map[string]struct {
+		free, wal, stored int64
+		paused            bool
+		want              int64
+	}{
+		"EmptyWAL":       {free: 90 * megabyte, want: 3839},
+		"WALWithinShare": {free: 75 * megabyte, wal: 15 * megabyte, want: 3199},
+		"WALBeyondShare": {free: 10 * megabyte, wal: 80 * megabyte, want: 2559},
+		"Pause":          {free: 90 * megabyte, stored: 3839, paused: true},
+		"AfterPause":     {free: 0, want: 1},
+	} {
+		got, _ := Plan(Situation{
+			Disk: filesystem.Space{Size: 1000 * megabyte, Free: float64(tc.free)}, WAL: tc.wal, Tables: tables,
+			Stored: Budget{Batch: tc.stored, Until: now.Add(lease)}, Paused: tc.paused, Now: now,
+		})
+		if diff := cmp.Diff(tc.want, got.Batch); diff != "" {
+			t.Errorf("%s: -want, +got:\n%s", name, diff)
+		}
+	}
+}
+
+func TestShareOfWAL(t *testing.T) {
+	const megabyte = 1 << 20
+	for name, tc := range map[string]struct {
+		free, wal, unsaved int64
+		want               Share
+		interval           time.Duration
+	}{
+		"Room":         {free: 500, wal: 4, want: Share{404 * megabyte, 100 * megabyte}, interval: longestInterval},
+		"Full":         {free: 64, wal: 26, want: Share{30 * megabyte, 60 * megabyte}, interval: longestInterval / 4},
+		"UnsavedIndex": {free: 94, wal: 26, unsaved: 30, want: Share{30 * megabyte, 60 * megabyte}, interval: longestInterval / 4},
+		"NothingLeft":  {free: 10, unsaved: 30, want: Share{Largest: 256 << 10}, interval: shortestInterval},
+	} {
+		disk := filesystem.Space{Size: 1000 * megabyte, Free: float64(tc.free * megabyte)}
+		got := ShareOfWAL(disk, tc.wal*megabyte, tc.unsaved*megabyte)
+		if diff := cmp.Diff(tc.want, got) + cmp.Diff(tc.interval, got.interval(tc.wal*megabyte)); diff != "" {
 			t.Errorf("%s: -want, +got:\n%s", name, diff)
 		}
 	}

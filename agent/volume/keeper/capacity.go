@@ -3,8 +3,6 @@ package keeper
 import (
 	"context"
 	"errors"
-	"os"
-	"path/filepath"
 	"sync"
 	"time"
 
@@ -34,6 +32,8 @@ const (
 type Gauge struct {
 	// Folder of the volume, and its Name for the errors of clients.
 	Folder, Name string
+	// Guard of the WAL, which gets its share of the volume.
+	Guard *brake.Guard
 	// Memory returns what the server uses, and its limit. 0: unknown.
 	Memory func() (used, limit int64)
 	// State is locked while its file changes.
@@ -41,10 +41,9 @@ type Gauge struct {
 	// Changed gets a value after the needs have changed, unless it has one. It can be nil.
 	Changed chan<- struct{}
 
-	// looked is the time of the last look at the database, and written that of its WAL then.
-	looked, written time.Time
-	// free space at that look.
-	free float64
+	// looked is the time of the last look at the database, and seen what that look found outside it.
+	looked time.Time
+	seen   outside
 	// fullSince is zero while the volume has room.
 	fullSince                     time.Time
 	unsaved, memory, deletedSpace paced[int64]
@@ -54,14 +53,24 @@ type Gauge struct {
 	deletedSince time.Time
 }
 
+// outside is what a Gauge knows without opening the database.
+type outside struct {
+	disk filesystem.Space
+	// wal shows the writes into free pages, which spend the budget too.
+	wal    sqlite.WALFile
+	paused bool
+}
+
 // A paced value is kept twenty times as long as reading it took.
 type paced[T any] struct {
 	value T
 	until time.Time
 }
 
+func (p *paced[T]) isDue() bool { return time.Now().After(p.until) }
+
 func (p *paced[T]) get(read func() (T, error)) (_ T, err error) {
-	if began := time.Now(); began.After(p.until) {
+	if began := time.Now(); p.isDue() {
 		if p.value, err = read(); err == nil {
 			p.until = time.Now().Add(20 * time.Since(began))
 		}
@@ -75,17 +84,20 @@ func (g *Gauge) Look(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
+	seen := outside{disk: disk, wal: sqlite.StatWAL(g.Folder), paused: g.Guard.IsPausing()}
 	now := needs.Observation{}
 	now.Memory, now.Limit = g.Memory()
 	s, err := state.Read(g.Folder)
-	written := lastWrite(g.Folder) // Writes into free pages spend the budget too.
-	isQuiet := disk.Free == g.free && written.Equal(g.written) || brake.IsFarFromFull(disk)
+	isQuiet := seen == g.seen || brake.IsFarFromFull(disk)
 	isNewNeed := s.Needs.Memory == 0 && sizing.NearLimit(now.Memory, now.Limit)
 	if err != nil || isQuiet && !isNewNeed && time.Since(g.looked) < quietInterval {
 		return err
 	}
 	if !s.MayAddTables() || s.Migration.Pending || loss.IsMarked(g.Folder) {
 		return nil
+	}
+	if g.looked.IsZero() { // The first look can take longer than the server's start.
+		g.Guard.Allow(brake.ShareOfWAL(disk, seen.wal.Size, 0))
 	}
 	db, err := chromadb.Open(ctx, g.Folder, sqlite.OpenRunning)
 	if err != nil {
@@ -95,7 +107,7 @@ func (g *Gauge) Look(ctx context.Context) (err error) {
 	if _, err := chromadb.KeepsLog(ctx, db); err != nil { // A write would stop a server that is creating its tables.
 		return unlessUnready(err)
 	}
-	g.free, g.written, g.looked = disk.Free, written, time.Now()
+	g.seen, g.looked = seen, time.Now()
 	stored, next, err := g.planBrake(ctx, db, s, &now)
 	if err != nil {
 		return err
@@ -107,6 +119,9 @@ func (g *Gauge) Look(ctx context.Context) (err error) {
 			current, err := brake.Read(ctx, db)
 			if err != nil {
 				return err
+			}
+			if g.Guard.IsPausing() { // The pause can have begun meanwhile.
+				next.Batch = 0
 			}
 			return brake.Write(ctx, db, next.LessSpent(stored, current), g.Name)
 		})
@@ -128,15 +143,6 @@ func (g *Gauge) Look(ctx context.Context) (err error) {
 	return errors.Join(writeErr, err)
 }
 
-// lastWrite to the WAL. Zero: there is none.
-func lastWrite(folder string) time.Time {
-	info, err := os.Stat(filepath.Join(folder, sqlite.Database+"-wal"))
-	if err != nil {
-		return time.Time{}
-	}
-	return info.ModTime()
-}
-
 func unlessUnready(err error) error {
 	if errors.Is(err, chromadb.ErrEmpty) || errors.Is(err, chromadb.ErrUnknownFormat) {
 		return nil
@@ -144,26 +150,39 @@ func unlessUnready(err error) error {
 	return err
 }
 
+// measure the volume, and give the WAL its share. Each value comes before those that could hide a write from it.
+func (g *Gauge) measure(ctx context.Context, db sqlite.Reader, s state.State) (at brake.Situation, err error) {
+	at = brake.Situation{WasFull: !g.fullSince.IsZero() || s.Needs.Full, Now: time.Now()}
+	var storedErr, unsavedErr, tablesErr error
+	at.Stored, storedErr = brake.Read(ctx, db)
+	if !brake.IsFarFromFull(g.seen.disk) {
+		at.Tables, tablesErr = g.tables.get(func() (brake.Tables, error) { return brake.ReadTables(ctx, db) })
+		at.Unsaved, unsavedErr = g.unsaved.get(func() (int64, error) { return brake.Unsaved(ctx, db) })
+	}
+	at.Disk, err = sqlite.Space(ctx, db)
+	at.WAL, at.Paused = sqlite.StatWAL(g.Folder).Size, g.Guard.IsPausing()
+	if err == nil {
+		g.Guard.Allow(brake.ShareOfWAL(at.Disk, at.WAL, at.Unsaved))
+	}
+	return at, errors.Join(err, storedErr, unsavedErr, tablesErr)
+}
+
 // planBrake returns the stored budget and the next one, and adds the space to an observation.
 func (g *Gauge) planBrake(
 	ctx context.Context, db sqlite.Reader, s state.State, now *needs.Observation,
 ) (stored, next brake.Budget, err error) {
-	at := brake.Situation{WasFull: !g.fullSince.IsZero() || s.Needs.Full, Now: time.Now()}
-	stored, readErr := brake.Read(ctx, db) // It comes first, so that it counts each write that the space lacks.
-	at.Disk, err = sqlite.Space(ctx, db)
-	isNear := !brake.IsFarFromFull(at.Disk)
-	if err == nil && isNear {
-		at.Unsaved, err = g.unsaved.get(func() (int64, error) { return brake.Unsaved(ctx, db) })
-	}
-	if err == nil && isNear {
-		at.Tables, err = g.tables.get(func() (brake.Tables, error) { return brake.ReadTables(ctx, db) })
+	isUnsavedOld := !g.unsaved.isDue()
+	at, err := g.measure(ctx, db, s)
+	next, full := brake.Plan(at)
+	if err == nil && isUnsavedOld && next.Bytes > at.Stored.Bytes { // It would give away what the indexes need by now.
+		g.unsaved.until = time.Time{}
+		at, err = g.measure(ctx, db, s)
+		next, full = brake.Plan(at)
 	}
 	starts, startsErr := chromadb.Starts(ctx, db)
-	if err := errors.Join(err, readErr, startsErr); err != nil {
+	if err := errors.Join(err, startsErr); err != nil {
 		return stored, stored, err
 	}
-	at.Stored = stored
-	next, full := brake.Plan(at)
 	if !next.Until.IsZero() && starts < s.FirstStart { // The server of this Pod has yet to start.
 		next.Starts = 1
 	}
@@ -175,7 +194,7 @@ func (g *Gauge) planBrake(
 	}
 	now.Disk, now.Unsaved = at.Disk, at.Unsaved
 	now.Full = full && (s.Needs.Full || time.Since(g.fullSince) > fullAfter)
-	return stored, next, nil
+	return at.Stored, next, nil
 }
 
 // findDeleted data that only a restart frees. Its space counts once the deletions have ended some time ago.

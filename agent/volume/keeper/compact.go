@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/function-chroma/function-chroma/agent/volume/brake"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/deleted"
 	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
@@ -61,7 +62,7 @@ func (k *Keeper) open(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	k.pace = &log.RunningPace{Running: v}
+	k.pace = &log.RunningPace{Running: v, IsPaused: brake.IsPaused}
 	k.compactor, err = log.NewCompactor(ctx, v, k.pace)
 	if err != nil {
 		return err

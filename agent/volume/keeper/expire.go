@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/function-chroma/function-chroma/agent/volume/brake"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/deleted"
 	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
@@ -34,6 +35,9 @@ func followDeleted(ctx context.Context, db *sqlite.Running, s state.State, cutof
 		}
 		next, err := deleted.Next(ctx, db, deleted.Limit{Cutoff: cutoff, NeedsSpace: disk.Short() || !s.Log.HasHistory()})
 		if err != nil || next.ID == "" {
+			return err
+		}
+		if paused, err := brake.IsPaused(ctx, db); err != nil || paused {
 			return err
 		}
 		step := time.Now()

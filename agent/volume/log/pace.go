@@ -68,6 +68,8 @@ type RunningPace struct {
 	paused time.Time
 	// Stop ends the wait for the locks.
 	Stop <-chan struct{}
+	// IsPaused says whether the WAL has no room for more writes.
+	IsPaused func(context.Context, sqlite.Reader) (bool, error)
 	// version of the data after the last write of the server, and the agent's own writes since.
 	version int64
 	writes  int
@@ -151,13 +153,16 @@ func (b *RunningPace) stopped() bool {
 }
 
 // unchanged returns errOutdated if the server has migrated or reset the database, may delete the log, or has deleted the collection. Other
-// collections then get the numbers of its entries. The same holds if another program has edited the log.
+// collections then get the numbers of its entries. The same holds if another program has edited the log, or if the WAL has no room.
 func (b *RunningPace) unchanged(ctx context.Context, db sqlite.Reader, c *chromadb.Collection) error {
 	schema, err := db.Number(ctx, `PRAGMA schema_version`)
 	if err != nil || schema != b.Schema {
 		return errors.Join(ErrOutdated, err)
 	}
 	if edited, err := chromadb.HasEdits(ctx, db); err != nil || edited {
+		return errors.Join(ErrOutdated, err)
+	}
+	if paused, err := b.IsPaused(ctx, db); err != nil || paused {
 		return errors.Join(ErrOutdated, err)
 	}
 	text, exists := "", false
@@ -189,6 +194,9 @@ const LongWAL = 8000
 // WaitsForReader says whether a compaction should not begin because of a reader, like a backup. A write that gives up waiting for the reader
 // would have to start again from the first entry.
 func (b *RunningPace) WaitsForReader(ctx context.Context) (waits bool, err error) {
+	if paused, err := b.IsPaused(ctx, b); err != nil || paused {
+		return paused, err
+	}
 	if long, err := b.hasLongWAL(ctx); err != nil || long {
 		return long, err
 	}

@@ -1,17 +1,42 @@
 package sqlite
 
 import (
+	"cmp"
 	"context"
+	"os"
+	"path/filepath"
 
 	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
 )
 
-// Space with the free pages of the database.
+// Space with the free pages of the database. New pages that only the WAL has count twice, because the next checkpoint
+// adds them to the database. During a backup, these are all new pages.
 func Space(ctx context.Context, db Reader) (filesystem.Space, error) {
+	var size, freePages int64
+	// The query can wait for seconds, so the disk comes last.
+	queryErr := db.Each(ctx, func(row Scanner) error { return row.Scan(&size, &freePages) },
+		`SELECT page_count * page_size, freelist_count * page_size FROM pragma_page_count, pragma_freelist_count, pragma_page_size`)
+	file, fileErr := os.Stat(filepath.Join(db.Folder(), Database))
 	d, err := filesystem.Read(db.Folder())
-	if err != nil {
+	if err := cmp.Or(err, queryErr, fileErr); err != nil {
 		return d, err
 	}
-	err = db.Each(ctx, func(row Scanner) error { return row.Scan(&d.FreePages) }, `SELECT freelist_count * page_size FROM pragma_freelist_count, pragma_page_size`)
-	return d, err
+	d.Free, d.FreePages = max(0, d.Free-float64(max(0, size-file.Size()))), float64(freePages)
+	return d, nil
+}
+
+// A WALFile is what the file system knows of the WAL. Zero: there is none.
+type WALFile struct {
+	Size int64
+	// Written is the time of the last write, in nanoseconds.
+	Written int64
+}
+
+// StatWAL of the database in a folder.
+func StatWAL(folder string) WALFile {
+	info, err := os.Stat(filepath.Join(folder, Database+"-wal"))
+	if err != nil {
+		return WALFile{}
+	}
+	return WALFile{Size: info.Size(), Written: info.ModTime().UnixNano()}
 }

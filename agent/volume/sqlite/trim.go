@@ -3,15 +3,13 @@ package sqlite
 import (
 	"context"
 	"errors"
-	"os"
-	"path/filepath"
 	"time"
 
 	"golang.org/x/sys/unix"
 )
 
 const (
-	// LargeWAL is the size from which on a Trimmer empties the WAL. Without readers, SQLite keeps it at half of that.
+	// LargeWAL is the size from which on the agent empties the WAL. Without readers, SQLite keeps it at half of that.
 	LargeWAL = 8 << 20
 	// largePages is about that size in pages.
 	largePages = 2 * restartPages
@@ -23,9 +21,6 @@ const (
 
 // A Trimmer empties the WAL beside a running server. SQLite reuses the WAL only in a moment without readers, and never shrinks its file.
 type Trimmer struct {
-	// Folder of the database.
-	Folder string
-
 	// earlierPages is the length of the WAL at an earlier call. When the database has these pages, the readers of that time have ended.
 	earlierPages int
 	last         attempt
@@ -56,18 +51,13 @@ func patienceAfter(last attempt, pages int, now time.Time) time.Duration {
 	return min(max(leastPatience, byLength, 2*last.took), most)
 }
 
-// Trim the WAL if it is large. Call it several times a second. New requests wait meanwhile, as they wait for each write without WAL mode.
-// While a long reader like a backup keeps the writes in the WAL, Trim does nothing.
-func (t *Trimmer) Trim(ctx context.Context) (err error) {
-	if file, err := os.Stat(filepath.Join(t.Folder, Database+"-wal")); err != nil || file.Size() <= LargeWAL {
-		t.earlierPages = 0
+// Trim the WAL if it is larger than a size. Call it several times a second. New requests wait meanwhile, as they wait for each write without
+// WAL mode. While a long reader like a backup keeps the writes in the WAL, Trim does nothing.
+func (t *Trimmer) Trim(ctx context.Context, r *Running, large int64) error {
+	if StatWAL(r.folder).Size <= large {
+		t.Forget()
 		return nil
 	}
-	r, err := OpenRunning(ctx, t.Folder)
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, r.Close()) }()
 	pages, ended, err := t.earlierReadersEnded(ctx, r)
 	if began := time.Now(); err == nil && ended {
 		if patience := patienceAfter(t.last, pages, began); patience > 0 {
@@ -83,6 +73,9 @@ func (t *Trimmer) Trim(ctx context.Context) (err error) {
 	}
 	return err
 }
+
+// Forget the readers of a WAL that is no longer large.
+func (t *Trimmer) Forget() { t.earlierPages = 0 }
 
 func (t *Trimmer) earlierReadersEnded(ctx context.Context, r *Running) (pages int, ended bool, err error) {
 	if err := r.openLent(ctx); err != nil {
