@@ -126,6 +126,11 @@ take one. It leaves out Vald's agents.`,
 }
 
 func (c *checker) addf(name, result, format string, args ...any) {
+	for i, arg := range args {
+		if err, isError := arg.(error); isError {
+			args[i] = describeDenial(err)
+		}
+	}
 	c.results = append(c.results, v1.Check{Name: name, Result: result, Message: fmt.Sprintf(format, args...)})
 }
 

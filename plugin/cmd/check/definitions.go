@@ -2,7 +2,6 @@ package check
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/exit"
@@ -28,7 +27,7 @@ func (c *checker) definitions(ctx context.Context, reading error) {
 			c.addf(name, failed, "%s%v", missing, err)
 			continue
 		} else if err != nil {
-			remark = fmt.Sprintf(", and its dry run failed: %v", err)
+			remark = ", and its dry run failed: " + describeDenial(err)
 		}
 		c.addf(name, unapplied, "%sCrossplane has not applied the definition %s%s. To see why: kubectl describe xrd %[2]s", missing, definition.Name(), remark)
 	}
