@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -187,7 +188,7 @@ func TestSpaceCountsPagesThatAwaitCheckpoint(t *testing.T) {
 	must(t, err)
 	after, err := filesystem.Read(folder)
 	must(t, err)
-	if diff := cmp.Diff(after.Free, predicted.Free); diff != "" {
+	if diff := cmp.Diff(after.Free, predicted.Free-predicted.NewPages); diff != "" {
 		t.Errorf("the free space after the checkpoint: -real, +predicted:\n%s", diff)
 	}
 }
@@ -200,7 +201,12 @@ func TestShortReaderPausesNothing(t *testing.T) {
 	var err error
 	n.whileReading(func() {
 		n.deleteBeyondShare()
-		looking.Go(func() { err = guard.Look(t.Context()) })
+		locks := filepath.Join(n.folder, sqlite.Database+"-shm")
+		before, hasEnded := timesOpen(t, locks), atomic.Bool{}
+		looking.Go(func() { err = guard.Look(t.Context()); hasEnded.Store(true) })
+		for timesOpen(t, locks) == before && !hasEnded.Load() { // The guard opens this file just before requests wait.
+			time.Sleep(time.Millisecond)
+		}
 		time.Sleep(100 * time.Millisecond) // The reader outlasts an ordinary attempt.
 	})
 	looking.Wait()
@@ -246,6 +252,29 @@ func TestLongReaderPausesChanges(t *testing.T) {
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
+	}
+}
+
+// Another program has taken the space that the checkpoint needs.
+func TestPauseLastsWhileCheckpointFails(t *testing.T) {
+	t.Parallel()
+	skip.Below(t, level.Merge)
+	folder, _ := smallVolume(t)
+	n, guard := startNightly(t, folder, 2000), brake.NewGuard(folder)
+	defer guard.Close()
+	n.write(2)
+	disk, err := filesystem.Read(folder)
+	must(t, err)
+	must(t, os.WriteFile(filepath.Join(folder, filler), make([]byte, int(disk.Free)-256<<10), 0o600))
+	var got [][2]bool
+	look := func() { got = append(got, [2]bool{sqlite.IsFull(guard.Look(t.Context())), guard.IsPausing()}) }
+	n.lookWith(guard)
+	look()
+	look()
+	must(t, os.Remove(filepath.Join(folder, filler)))
+	look()
+	if diff := cmp.Diff([][2]bool{{true, true}, {true, true}, {false, false}}, got); diff != "" {
+		t.Errorf("the lack of space and the pause after each look: -want, +got:\n%s", diff)
 	}
 }
 

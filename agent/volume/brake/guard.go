@@ -1,6 +1,7 @@
 package brake
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"math"
@@ -33,15 +34,15 @@ type Guard struct {
 	paused atomic.Bool
 }
 
-// NewGuard of the WAL in a folder. Until its first Allow, it only trims the WAL.
+// NewGuard of the WAL in a folder. Until its first SetShare, it only trims the WAL.
 func NewGuard(folder string) *Guard {
 	g := &Guard{folder: folder}
-	g.Allow(Share{Largest: math.MaxInt64 - tight, Spare: tight})
+	g.SetShare(Share{Largest: math.MaxInt64 - tight, Spare: tight})
 	return g
 }
 
-// Allow the WAL a share of the volume. Another goroutine can call it.
-func (g *Guard) Allow(share Share) { g.share.Store(&share) }
+// SetShare of the volume that the WAL may take. Another goroutine can call it.
+func (g *Guard) SetShare(share Share) { g.share.Store(&share) }
 
 // IsPausing says whether the server must change no records. Another goroutine can call it.
 func (g *Guard) IsPausing() bool { return g.paused.Load() }
@@ -86,7 +87,7 @@ func (g *Guard) Look(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	if err = g.stopOverflow(ctx, share.Largest); err == nil && !g.IsPausing() {
+	if err = g.stopOverflow(ctx, share.Largest); err == nil {
 		err = g.trimmer.Trim(ctx, g.db, large)
 	}
 	if sqlite.IsBusy(err) { // The next look tries again.
@@ -102,22 +103,23 @@ func (g *Guard) Look(ctx context.Context) (err error) {
 func (g *Guard) stopOverflow(ctx context.Context, largest int64) error {
 	if g.IsPausing() { // Requests do not wait for the same reader again.
 		overflows, err := g.db.Overflows(ctx, sqlite.CheckpointPassive, largest)
-		g.paused.Store(overflows)
+		g.paused.Store(overflows || err != nil)
 		return err
 	}
 	if overflows, err := g.db.Overflows(ctx, sqlite.CheckpointNone, largest); err != nil || !overflows {
 		return err
 	}
-	if err := g.db.EmptyWAL(ctx); !sqlite.IsBusy(err) {
-		return err
+	failure := g.db.EmptyWAL(ctx) // Besides a reader, the cause can be a checkpoint that does not fit.
+	if failure == nil {
+		return nil
 	}
 	if overflows, err := g.db.Overflows(ctx, sqlite.CheckpointNone, largest); err != nil || !overflows {
-		return err
+		return errors.Join(failure, err)
 	}
 	g.paused.Store(true)
-	// The requests that had to wait are still asleep, so this write comes first. Otherwise the next budget has the pause.
+	// The requests that had to wait are still asleep, so this write comes first. If it fails, the Gauge stores the pause.
 	how := sqlite.Write{Timeout: time.Second, Unsynced: true}
-	return g.db.Write(ctx, how, func(db sqlite.Writer) error { return pause(ctx, db) })
+	return cmp.Or(failure, g.db.Write(ctx, how, func(db sqlite.Writer) error { return pause(ctx, db) }))
 }
 
 // Close the database. The next Look opens it again.

@@ -50,7 +50,7 @@ type Share struct {
 // outside the reserve, and on a full volume a third of what is left.
 func ShareOfWAL(disk filesystem.Space, wal, unsaved int64) Share {
 	const least = 256 << 10 // Otherwise each write of the agent would make requests wait.
-	all := max(0, int64(disk.Free)+wal-unsaved)
+	all := max(0, int64(unclaimed(disk))+wal-unsaved)
 	largest := max(all-int64(reserve(disk)), all/3)
 	return Share{Largest: max(largest, least), Spare: all - largest}
 }

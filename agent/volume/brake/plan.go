@@ -12,11 +12,15 @@ const nearEnd = 2 << 30
 // reserve is the space that additions leave free, for deletions, journals and restarts.
 func reserve(disk filesystem.Space) float64 { return min(disk.Size/10, 4<<30) }
 
+// unclaimed is the free space that the next checkpoint leaves. During a backup, it awaits all new pages, and the WAL
+// returns their space only after the database has taken it again.
+func unclaimed(disk filesystem.Space) float64 { return max(0, disk.Free-disk.NewPages) }
+
 // Room returns the bytes that additions may still take, given those that the indexes have yet to save. It can be
 // negative. The free pages of the database count, but half of the reserve must stay outside it. At most a third of an
 // addition goes there, into an index.
 func Room(disk filesystem.Space, unsaved int64) int64 {
-	outside := disk.Free - float64(unsaved)
+	outside := unclaimed(disk) - float64(unsaved)
 	return int64(min(outside+disk.FreePages-reserve(disk), 3*(outside-reserve(disk)/2)))
 }
 
@@ -59,8 +63,10 @@ func Plan(s Situation) (next Budget, full bool) {
 	}
 	until := s.Now.Add(lease).Truncate(time.Second)
 	next = Budget{Bytes: room + margin, Until: until}
-	if !s.Paused { // The Guard is about to empty a WAL that has taken more than its share.
-		next.Batch = s.Tables.largestBatch(max(s.Disk.Free, float64(ShareOfWAL(s.Disk, s.WAL, s.Unsaved).Spare)))
+	if !s.Paused {
+		// The spare space always counts, because the Guard empties a WAL beyond its share.
+		spare := ShareOfWAL(s.Disk, s.WAL, s.Unsaved).Spare
+		next.Batch = s.Tables.largestBatch(max(unclaimed(s.Disk), float64(spare)))
 	}
 	if full = room <= 0 || s.WasFull && room < margin/2; full {
 		next.Bytes = 0

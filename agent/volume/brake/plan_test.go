@@ -27,6 +27,7 @@ func TestPlan(t *testing.T) {
 	}{
 		"Room":               {in: Situation{Disk: small(500, 0)}, want: Budget{Bytes: 450, Until: renewed}},
 		"UnsavedIndex":       {in: Situation{Disk: small(500, 0), Unsaved: 300}, want: Budget{Bytes: 150, Until: renewed}},
+		"NewPagesInWAL":      {in: Situation{Disk: filesystem.Space{Size: 1000, Free: 500, NewPages: 300}}, want: Budget{Bytes: 150, Until: renewed}},
 		"Full":               {in: Situation{Disk: small(100, 0)}, want: Budget{Until: renewed}, full: true},
 		"FullAfterSave":      {in: Situation{Disk: small(500, 0), Unsaved: 400}, want: Budget{Until: renewed}, full: true},
 		"OnlyPagesAreFree":   {in: Situation{Disk: small(40, 600)}, want: Budget{Until: renewed}, full: true},

@@ -14,6 +14,8 @@ type Space struct {
 	Size, Free float64
 	// FreePages of the database. New entries of the log use them first.
 	FreePages float64
+	// NewPages of the database that only its WAL has. The next checkpoint takes this much from Free.
+	NewPages float64
 	// Local disks have the memory that processes share in SQLite's WAL mode. Network file systems do not.
 	Local bool
 }

@@ -97,7 +97,7 @@ func (g *Gauge) Look(ctx context.Context) (err error) {
 		return nil
 	}
 	if g.looked.IsZero() { // The first look can take longer than the server's start.
-		g.Guard.Allow(brake.ShareOfWAL(disk, seen.wal.Size, 0))
+		g.Guard.SetShare(brake.ShareOfWAL(disk, seen.wal.Size, 0))
 	}
 	db, err := chromadb.Open(ctx, g.Folder, sqlite.OpenRunning)
 	if err != nil {
@@ -150,7 +150,7 @@ func unlessUnready(err error) error {
 	return err
 }
 
-// measure the volume, and give the WAL its share. Each value comes before those that could hide a write from it.
+// measure the volume, and give the WAL its share. The disk comes last, so that no concurrent write is missed.
 func (g *Gauge) measure(ctx context.Context, db sqlite.Reader, s state.State) (at brake.Situation, err error) {
 	at = brake.Situation{WasFull: !g.fullSince.IsZero() || s.Needs.Full, Now: time.Now()}
 	var storedErr, unsavedErr, tablesErr error
@@ -162,7 +162,7 @@ func (g *Gauge) measure(ctx context.Context, db sqlite.Reader, s state.State) (a
 	at.Disk, err = sqlite.Space(ctx, db)
 	at.WAL, at.Paused = sqlite.StatWAL(g.Folder).Size, g.Guard.IsPausing()
 	if err == nil {
-		g.Guard.Allow(brake.ShareOfWAL(at.Disk, at.WAL, at.Unsaved))
+		g.Guard.SetShare(brake.ShareOfWAL(at.Disk, at.WAL, at.Unsaved))
 	}
 	return at, errors.Join(err, storedErr, unsavedErr, tablesErr)
 }
@@ -174,7 +174,8 @@ func (g *Gauge) planBrake(
 	isUnsavedOld := !g.unsaved.isDue()
 	at, err := g.measure(ctx, db, s)
 	next, full := brake.Plan(at)
-	if err == nil && isUnsavedOld && next.Bytes > at.Stored.Bytes { // It would give away what the indexes need by now.
+	// A larger budget must not give away the space that the indexes need by now.
+	if err == nil && isUnsavedOld && next.Bytes > at.Stored.Bytes {
 		g.unsaved.until = time.Time{}
 		at, err = g.measure(ctx, db, s)
 		next, full = brake.Plan(at)

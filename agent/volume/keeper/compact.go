@@ -62,7 +62,7 @@ func (k *Keeper) open(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	k.pace = &log.RunningPace{Running: v, IsPaused: brake.IsPaused}
+	k.pace = &log.RunningPace{Running: v, IsWALFull: brake.IsPaused}
 	k.compactor, err = log.NewCompactor(ctx, v, k.pace)
 	if err != nil {
 		return err

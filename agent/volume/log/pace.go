@@ -68,8 +68,8 @@ type RunningPace struct {
 	paused time.Time
 	// Stop ends the wait for the locks.
 	Stop <-chan struct{}
-	// IsPaused says whether the WAL has no room for more writes.
-	IsPaused func(context.Context, sqlite.Reader) (bool, error)
+	// IsWALFull says whether the WAL has no room for more writes.
+	IsWALFull func(context.Context, sqlite.Reader) (bool, error)
 	// version of the data after the last write of the server, and the agent's own writes since.
 	version int64
 	writes  int
@@ -162,7 +162,7 @@ func (b *RunningPace) unchanged(ctx context.Context, db sqlite.Reader, c *chroma
 	if edited, err := chromadb.HasEdits(ctx, db); err != nil || edited {
 		return errors.Join(ErrOutdated, err)
 	}
-	if paused, err := b.IsPaused(ctx, db); err != nil || paused {
+	if full, err := b.IsWALFull(ctx, db); err != nil || full {
 		return errors.Join(ErrOutdated, err)
 	}
 	text, exists := "", false
@@ -194,8 +194,8 @@ const LongWAL = 8000
 // WaitsForReader says whether a compaction should not begin because of a reader, like a backup. A write that gives up waiting for the reader
 // would have to start again from the first entry.
 func (b *RunningPace) WaitsForReader(ctx context.Context) (waits bool, err error) {
-	if paused, err := b.IsPaused(ctx, b); err != nil || paused {
-		return paused, err
+	if full, err := b.IsWALFull(ctx, b); err != nil || full {
+		return full, err
 	}
 	if long, err := b.hasLongWAL(ctx); err != nil || long {
 		return long, err

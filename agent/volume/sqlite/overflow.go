@@ -30,8 +30,8 @@ func (r *Running) Overflows(ctx context.Context, first Checkpoint, largest int64
 	return r.withMarks(firstMark+1, lastMark, func() error { return nil }) != nil, nil
 }
 
-// EmptyWAL as soon as the running transactions have ended. New requests wait meanwhile, and so the error IsBusy after
-// some seconds. Call Overflows first: a new connection could not read the schema meanwhile.
+// EmptyWAL as soon as the running transactions have ended. New requests wait meanwhile. If a transaction takes too long,
+// it returns a busy error. Call Overflows first: while requests wait, a new connection cannot read the schema.
 func (r *Running) EmptyWAL(ctx context.Context) error {
 	return r.emptyWAL(ctx, time.Now().Add(mostPatience))
 }

@@ -9,8 +9,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
 )
 
-// Space with the free pages of the database. New pages that only the WAL has count twice, because the next checkpoint
-// adds them to the database. During a backup, these are all new pages.
+// Space with the free and the new pages of the database.
 func Space(ctx context.Context, db Reader) (filesystem.Space, error) {
 	var size, freePages int64
 	// The query can wait for seconds, so the disk comes last.
@@ -21,7 +20,7 @@ func Space(ctx context.Context, db Reader) (filesystem.Space, error) {
 	if err := cmp.Or(err, queryErr, fileErr); err != nil {
 		return d, err
 	}
-	d.Free, d.FreePages = max(0, d.Free-float64(max(0, size-file.Size()))), float64(freePages)
+	d.FreePages, d.NewPages = float64(freePages), float64(max(0, size-file.Size()))
 	return d, nil
 }
 
