@@ -240,15 +240,18 @@ func TestLongReaderPausesChanges(t *testing.T) {
 		must(t, guard.Look(t.Context()))
 		n.lookWith(guard)
 		got["RefusesWithNextBudget"], got["CompactsDuringPause"] = isRefused(), compacts()
-		found, err := n.chroma.Get(t.Context(), n.collection, client.Selection{IDs: []string{"0"}})
-		got["Reads"] = err == nil && len(found.IDs) == 1
+		err := n.chroma.DeleteCollection(t.Context(), "documents")
+		got["KeepsCollection"] = err != nil && strings.Contains(err.Error(), brake.MessageForPause("apps/demo-1"))
+		found, err := n.chroma.Get(t.Context(), n.collection, client.Selection{IDs: []string{"0"}, Include: []string{"embeddings"}})
+		got["Reads"] = err == nil && len(found.Embeddings) == 1
 	})
 	must(t, guard.Look(t.Context()))
 	n.lookWith(guard)
 	got["RefusesAfterwards"], got["CompactsAfterwards"] = isRefused(), compacts()
+	must(t, n.chroma.DeleteCollection(t.Context(), "documents"))
 	want := map[string]bool{
 		"RefusesAtOnce": true, "RefusesWithNextBudget": true, "CompactsDuringPause": false, "Reads": true,
-		"RefusesAfterwards": false, "CompactsAfterwards": true,
+		"KeepsCollection": true, "RefusesAfterwards": false, "CompactsAfterwards": true,
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)

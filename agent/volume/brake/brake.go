@@ -30,6 +30,7 @@ const cost = `(1000 + 3 * coalesce(length(new.vector), 0)
 //   - The first write to a collection sets its dimension, and creates an index with room for 100 vectors.
 //   - The server first commits a request to the log, and then applies it. If that does not fit into the WAL, each later
 //     request to the collection fails. So pending counts the entries until the server has moved its position.
+//   - The server deletes a collection in one transaction, without the log. A pause refuses that too.
 //   - Each server adds a row to acquire_write when it starts. That deletes the budget, unless the agent has prepared
 //     this start. So the brake never stops Chroma on a copy of the folder.
 const schema = `
@@ -50,6 +51,9 @@ WHEN new.rowid < 0 AND new.operation = %[1]d BEGIN
 	SELECT RAISE(ABORT, '%[4]s') FROM function_chroma_budget WHERE batch = 0 AND until > unixepoch();
 	SELECT RAISE(ABORT, '%[3]s') FROM function_chroma_budget WHERE pending >= batch AND until > unixepoch();
 	UPDATE function_chroma_budget SET pending = pending + 1;
+END;
+CREATE TRIGGER IF NOT EXISTS function_chroma_budget_dropping BEFORE DELETE ON collections BEGIN
+	SELECT RAISE(ABORT, '%[4]s') FROM function_chroma_budget WHERE batch = 0 AND until > unixepoch();
 END;
 CREATE TRIGGER IF NOT EXISTS function_chroma_budget_applied BEFORE INSERT ON max_seq_id BEGIN
 	UPDATE function_chroma_budget SET pending = 0 WHERE pending > 0;
