@@ -9,7 +9,8 @@ func Capacity() []Entry {
 	moveData := advise("The StorageClass cannot expand this volume.").
 		then(do("Stop your writers, and move the data to a larger one through a backup",
 			"kubectl patch chroma <name> -n <namespace> --type=merge -p "+`{"spec":{"storage":{"size":"<more-space>"}}} && `+
-				backUpNow+" && kubectl chroma restore latest --into <name> -n <namespace> --replace")).when(FixedPVC, HasRepository)
+				backUpNow+" && kubectl chroma restore latest --into <name> -n <namespace> --replace")).when(FixedPVC, HasRepository).
+		inGeneral("If the StorageClass cannot expand the volume, stop your writers, and move the data to a larger one through a backup")
 	raiseMaxSize := patch("To let the volume grow", `{"storage":{"maxSize":"<more-space>"}}`).when(HasCeiling).unless(FixedPVC)
 	raiseMaxMemory := patch("To let the memory grow, which restarts the server", `{"maxMemory":"<more-memory>"}`).when(HasCeiling)
 	return []Entry{
@@ -21,7 +22,8 @@ func Capacity() []Entry {
 		waiting(FreeingDeletedData, of, "The server restarts, because Chroma keeps the memory and the space of deleted data until then.").
 			because("The function does this only when the memory or the volume runs short, and at most once in ten minutes."),
 		problem(VolumeFull, of, "PVC <pvc> is full, so the server refuses additions and updates. Reads, deletions and backups go on.",
-			do("The volume is being enlarged. If that lasts, see why", "kubectl describe pvc <pvc> -n <namespace>").when(GrowingPVC),
+			do("The volume is being enlarged. If that lasts, see why", "kubectl describe pvc <pvc> -n <namespace>").when(GrowingPVC).
+				inGeneral("If the volume is already being enlarged, and that takes long, see why"),
 			raiseMaxSize,
 			patch("To enlarge the volume", `{"storage":{"size":"<more-space>"}}`).unless(FixedPVC, HasCeiling),
 			moveData, advise(deleteRecords+" Additions then work again by themselves."),
