@@ -9,7 +9,7 @@ import (
 
 // guardWAL until the Pod ends.
 func (s *sidecar) guardWAL(ctx context.Context, guard *brake.Guard, log func(error)) {
-	defer func() { _ = guard.Close() }() // Each of its writes has ended.
+	defer func() { _ = guard.Close() }() // No transaction is open, so an error loses nothing.
 	for logged := ""; ; {
 		guard.Wait(ctx)
 		select {

@@ -66,7 +66,8 @@ END;`
 // Message is the error for an addition. The volume is its PVC, as NAMESPACE/NAME, or its folder.
 func Message(volume string) string {
 	return "The volume " + volume + " has no room for this write, so nothing was written. " +
-		"Delete records, enlarge the volume, or send smaller batches. Reads and deletions still work. " +
+		"If a backup is running, repeat the write after it. " +
+		"Otherwise enlarge the volume, delete records, or send smaller batches. Reads still work. " +
 		"To see the next step: kubectl chroma status"
 }
 

@@ -12,8 +12,8 @@ const nearEnd = 2 << 30
 // reserve is the space that additions leave free, for deletions, journals and restarts.
 func reserve(disk filesystem.Space) float64 { return min(disk.Size/10, 4<<30) }
 
-// unclaimed is the free space that the next checkpoint leaves. During a backup, it awaits all new pages, and the WAL
-// returns their space only after the database has taken it again.
+// unclaimed is the space that is still free after the next checkpoint. A checkpoint copies new pages into the database
+// before the WAL can shrink, so they briefly take their space twice.
 func unclaimed(disk filesystem.Space) float64 { return max(0, disk.Free-disk.NewPages) }
 
 // Room returns the bytes that additions may still take, given those that the indexes have yet to save. It can be

@@ -6,7 +6,7 @@ import (
 )
 
 // Overflows says whether the pages in the WAL exceed a size, and the next write would add to them.
-// The checkpoint comes first. A passive one lets SQLite reuse the WAL once its readers have ended.
+// It makes the given checkpoint first. After a passive one, SQLite can reuse a WAL whose readers have ended.
 func (r *Running) Overflows(ctx context.Context, first Checkpoint, largest int64) (bool, error) {
 	const pageHeader = 24
 	if err := r.openLent(ctx); err != nil {
