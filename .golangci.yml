@@ -182,8 +182,8 @@ linters:
       linters: [dupl, errcheck, errchkjson, forcetypeassert, gochecknoglobals, gocognit, gosec, musttag, perfsprint, protogetter, unparam, wrapcheck]
     # These packages have longer lines. Remove a package when you have wrapped it, and add none.
     - {linters: [lll], path: '^(agent|apis|function)/[^/]+$'}
-    - {linters: [lll], path: '^agent/(access|gateway|volume)/[^/]+$'}
-    - {linters: [lll], path: '^agent/access/harm/[^/]+$'}
+    - {linters: [lll], path: '^agent/(proxy|gateway|volume)/[^/]+$'}
+    - {linters: [lll], path: '^agent/proxy/harm/[^/]+$'}
     - {linters: [lll], path: '^agent/volume/(chromadb|deleted|erase|filesystem|hnsw|log|repair|sqlite|state)/[^/]+$'}
     - {linters: [lll], path: '^apis/(definition|generate)/[^/]+$'}
     - {linters: [lll], path: '^apis/chroma/v1alpha1/[^/]+$'}

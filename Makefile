@@ -129,7 +129,7 @@ test-race: $(RESTIC) $(VERSITYGW) ## Run the tests under the race detector, exce
 
 .PHONY: test-race-ci
 test-race-ci: ## Run the quick tests of the proxy and the gateway under the race detector.
-	TEST_LEVEL=quick CGO_ENABLED=1 $(TEST) -race -short -skip '$(NO_RACE_TESTS)' $(if $(RUN),-run '$(RUN)') ./agent/access ./agent/gateway
+	TEST_LEVEL=quick CGO_ENABLED=1 $(TEST) -race -short -skip '$(NO_RACE_TESTS)' $(if $(RUN),-run '$(RUN)') ./agent/proxy ./agent/gateway
 
 ##@ Try the product
 

@@ -14,7 +14,7 @@ import (
 
 	gocmp "github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/agent/access"
+	"github.com/function-chroma/function-chroma/agent/proxy"
 	"github.com/function-chroma/function-chroma/test/support/server"
 )
 
@@ -64,7 +64,7 @@ func TestPageGetsWhatProgramGets(t *testing.T) {
 			chroma := server.Start(t, server.Require(t, release), server.Options{Volume: t.TempDir(), Overlay: test.config})
 			direct, _ := url.Parse(chroma.URL)
 			listener := listen(t, "127.0.0.1:0")
-			go access.Server{}.Serve(t.Context(), listener, access.New(direct, tokens(t), nil))
+			go proxy.Server{}.Serve(t.Context(), listener, proxy.New(direct, tokens(t), nil))
 			proxy := "http://" + listener.Addr().String()
 			ways := map[string]string{"Proxy": proxy, "Gateway": start(t, listener.Addr().String(), time.Second).url}
 			check := func(what, token, path, body string, byWay map[string]int, status int) {

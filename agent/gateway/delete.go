@@ -8,7 +8,7 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/function-chroma/function-chroma/agent/access"
+	"github.com/function-chroma/function-chroma/agent/proxy"
 )
 
 // largestDescription of a collection that the gateway reads.
@@ -60,7 +60,7 @@ func (h *holder) renamed(deletion *exchange, id string) bool {
 
 // targetOf a deletion at an address, read with the client's own token.
 func (h *holder) targetOf(deletion *exchange, address *url.URL) (target, error) {
-	get := &exchange{request: deletion.request.WithContext(deletion.request.Context()), effect: access.Reads, arrived: deletion.arrived}
+	get := &exchange{request: deletion.request.WithContext(deletion.request.Context()), effect: proxy.Reads, arrived: deletion.arrived}
 	get.request.Method, get.request.URL = http.MethodGet, address
 	response, err := h.deliver(get)
 	deletion.held += get.held

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/access"
-	"github.com/function-chroma/function-chroma/agent/access/buffer"
+	"github.com/function-chroma/function-chroma/agent/proxy"
+	"github.com/function-chroma/function-chroma/agent/proxy/buffer"
 )
 
 // untilComponentAttempt is the time between two attempts while a component behind the frontend restarts.
@@ -27,14 +27,14 @@ func lacksComponent(e *exchange, response *http.Response) bool {
 	var answer struct {
 		Message string `json:"message"`
 	}
-	_, authenticated := access.ClientOf(e.request.Context())
+	_, authenticated := proxy.ClientOf(e.request.Context())
 	if !e.body.Whole() || !authenticated || json.Unmarshal(buffer.PeekError(response), &answer) != nil {
 		return false
 	}
 	if e.repeatable() {
 		return response.StatusCode == http.StatusServiceUnavailable || isUnconnected(answer.Message)
 	}
-	return appendsOnce(access.OperationOf(e.request)) && isUnconnected(answer.Message)
+	return appendsOnce(proxy.OperationOf(e.request)) && isUnconnected(answer.Message)
 }
 
 // appendsOnce says whether the only change of an operation to records is one call to the log, as its last step.

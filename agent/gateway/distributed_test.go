@@ -16,8 +16,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/agent/access"
-	"github.com/function-chroma/function-chroma/agent/access/share"
+	"github.com/function-chroma/function-chroma/agent/proxy"
+	"github.com/function-chroma/function-chroma/agent/proxy/share"
 	"github.com/function-chroma/function-chroma/internal/intake"
 )
 
@@ -67,7 +67,7 @@ func TestComponentErrors(t *testing.T) {
 			address := &url.URL{Scheme: "http", Host: frontend.Listener.Addr().String()}
 			gateway := New(t.Context(), Options{Server: address, HoldTimeout: time.Minute, Distributed: true, Log: slog.New(slog.DiscardHandler)})
 			listener := listen(t, "127.0.0.1:0")
-			go access.Server{}.Serve(t.Context(), listener, gateway)
+			go proxy.Server{}.Serve(t.Context(), listener, gateway)
 			got := started{url: "http://" + listener.Addr().String()}.send(t.Context(), "", http.MethodPost, collection+"/"+tc.verb, strings.NewReader(tc.body))
 			if diff := cmp.Diff(tc.want, want{got.Status, int(attempts.Load())}); diff != "" {
 				t.Errorf("%s: -want, +got:\n%s", got.Message, diff)

@@ -11,7 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/agent/access"
+	"github.com/function-chroma/function-chroma/agent/proxy"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -71,11 +71,11 @@ func TestFatalReadIsNotSentAgain(t *testing.T) {
 			options := Options{Server: to, HoldTimeout: 10 * time.Second, Distributed: true, Log: slog.New(slog.DiscardHandler)}
 			if behindProxy {
 				listener := listen(t, "127.0.0.1:0")
-				go access.Server{}.Serve(t.Context(), listener, access.NewForFrontend(to, tokens(t)))
+				go proxy.Server{}.Serve(t.Context(), listener, proxy.NewForFrontend(to, tokens(t)))
 				options.Server, options.Tokens = &url.URL{Scheme: "http", Host: listener.Addr().String()}, tokens(t)
 			}
 			got := serve(t, options).send(t.Context(), "reader", http.MethodPost, c.items+"/get", strings.NewReader(`{"where":`+anyOf(20_000, `{"a":1}`)+"}"))
-			if diff := cmp.Diff(answer{Status: http.StatusBadGateway, Message: access.MessageEnded}, got); diff != "" {
+			if diff := cmp.Diff(answer{Status: http.StatusBadGateway, Message: proxy.MessageEnded}, got); diff != "" {
 				t.Errorf("-want, +got:\n%s", diff)
 			}
 		})

@@ -9,12 +9,12 @@ import (
 	"net/url"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/access"
-	"github.com/function-chroma/function-chroma/agent/access/buffer"
-	"github.com/function-chroma/function-chroma/agent/access/cors"
-	"github.com/function-chroma/function-chroma/agent/access/harm"
-	"github.com/function-chroma/function-chroma/agent/access/overlap"
-	"github.com/function-chroma/function-chroma/agent/access/share"
+	"github.com/function-chroma/function-chroma/agent/proxy"
+	"github.com/function-chroma/function-chroma/agent/proxy/buffer"
+	"github.com/function-chroma/function-chroma/agent/proxy/cors"
+	"github.com/function-chroma/function-chroma/agent/proxy/harm"
+	"github.com/function-chroma/function-chroma/agent/proxy/overlap"
+	"github.com/function-chroma/function-chroma/agent/proxy/share"
 )
 
 // The limits of one gateway. With them, it needs less than 256 MiB.
@@ -43,7 +43,7 @@ type Options struct {
 	Server      *url.URL
 	HoldTimeout time.Duration
 	// Tokens is nil if the server is open to everyone.
-	Tokens *access.Tokens
+	Tokens *proxy.Tokens
 	// Certificate is the folder of the certificate that the server has too. Empty: it has no TLS.
 	Certificate string
 	Log         *slog.Logger
@@ -66,7 +66,7 @@ type Gateway struct {
 // New returns a gateway, which looks for the server until the context ends.
 func New(ctx context.Context, options Options) *Gateway {
 	service := &dialer{}
-	requests, probes := access.NewTransport(service), access.NewTransport(service)
+	requests, probes := proxy.NewTransport(service), proxy.NewTransport(service)
 	requests.MaxIdleConnsPerHost, probes.DisableKeepAlives = mostToServer, true
 	if options.Distributed {
 		requests.ResponseHeaderTimeout = longestAnswer
@@ -84,27 +84,27 @@ func New(ctx context.Context, options Options) *Gateway {
 		kind = harm.Distributed
 	}
 	if options.Tokens == nil { // Otherwise the proxy beside the server does both.
-		if transport = access.NoticingEnds(transport); kind == harm.SingleNode {
-			transport = overlap.NewTransport(transport, access.UseOf, mostAttempts)
+		if transport = proxy.NoticingEnds(transport); kind == harm.SingleNode {
+			transport = overlap.NewTransport(transport, proxy.UseOf, mostAttempts)
 		}
 	}
 	h := &holder{
 		transport: transport, server: server, timeout: options.HoldTimeout, distributed: options.Distributed,
-		origins:  cors.New(access.HeartbeatOf(options.Server), unlessAway{server, requests}, options.Origins...),
+		origins:  cors.New(proxy.HeartbeatOf(options.Server), unlessAway{server, requests}, options.Origins...),
 		requests: share.NewPool(MostHeld), anonymous: share.NewPool(mostAnonymous), sending: share.NewQueue(mostToServer),
 		bytes: buffer.Budget{Most: MostBytes, Largest: largestBody, Reserved: ReservedBytes},
 	}
 	h.collections.Backlog = options.Backlog
 	h.metrics = newMetrics(h)
-	log := access.Log(options.Log)
+	log := proxy.Log(options.Log)
 	// The server's agent logs the other requests.
-	logRefused := func(seen access.Request) {
+	logRefused := func(seen proxy.Request) {
 		if seen.Status == http.StatusUnauthorized || seen.Status >= http.StatusBadGateway {
 			log(seen)
 		}
 	}
-	forward := endingStalls(access.NewForwarder(options.Server, kind, h, h.refuse, "Expect"), longestStall)
-	handler := h.origins.Complete(access.Authenticate(options.Tokens, forward, logRefused))
+	forward := endingStalls(proxy.NewForwarder(options.Server, kind, h, h.refuse, "Expect"), longestStall)
+	handler := h.origins.Complete(proxy.Authenticate(options.Tokens, forward, logRefused))
 	return &Gateway{Handler: handler, server: server, metrics: h.metrics}
 }
 
@@ -120,5 +120,5 @@ func (g *Gateway) Ready(response http.ResponseWriter, _ *http.Request) {
 // gateways within a second, and restarts none.
 func Hibernated(response http.ResponseWriter, _ *http.Request) {
 	response.Header().Set("Connection", "close") // An open connection would still lead here when the Chroma wakes.
-	access.Refuse(response, http.StatusServiceUnavailable, "This Chroma is hibernated. To start it, remove spec.hibernate.")
+	proxy.Refuse(response, http.StatusServiceUnavailable, "This Chroma is hibernated. To start it, remove spec.hibernate.")
 }

@@ -20,8 +20,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/agent/access"
-	"github.com/function-chroma/function-chroma/agent/access/buffer"
+	"github.com/function-chroma/function-chroma/agent/proxy"
+	"github.com/function-chroma/function-chroma/agent/proxy/buffer"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/mounted"
 	"github.com/function-chroma/function-chroma/test/support/server"
@@ -38,11 +38,11 @@ type started struct {
 	url string
 }
 
-func tokens(t *testing.T) *access.Tokens {
+func tokens(t *testing.T) *proxy.Tokens {
 	t.Helper()
 	folder := t.TempDir()
 	mounted.Secret(t, folder, map[string]string{"app": "valid", "reader.app": "reader"})
-	return access.NewTokens(folder, "", func(err error) { t.Error(err) })
+	return proxy.NewTokens(folder, "", func(err error) { t.Error(err) })
 }
 
 func start(t *testing.T, address string, timeout time.Duration) started {
@@ -54,7 +54,7 @@ func serve(t *testing.T, options Options) started {
 	t.Helper()
 	gateway := New(t.Context(), options)
 	listener := listen(t, "127.0.0.1:0")
-	go access.Server{MostConnections: MostConnections}.Serve(t.Context(), listener, gateway)
+	go proxy.Server{MostConnections: MostConnections}.Serve(t.Context(), listener, gateway)
 	return started{Gateway: gateway, t: t, url: "http://" + listener.Addr().String()}
 }
 
@@ -119,7 +119,7 @@ func TestLostConnections(t *testing.T) {
 		// Got is what the server read of each request.
 		Got []string
 	}
-	ok, lost, crashed := answer{Status: 200}, answer{Status: 502, Message: lostWrite}, answer{Status: 502, Message: access.MessageEnded}
+	ok, lost, crashed := answer{Status: 200}, answer{Status: 502, Message: lostWrite}, answer{Status: 502, Message: proxy.MessageEnded}
 	for name, test := range map[string]struct {
 		method, path, body string
 		// steps of the server, one for each request. Before it reads the body, it "closes", is "silent", or "refuses" as the agent does. After
@@ -194,7 +194,7 @@ func play(connection net.Conn, steps <-chan string, got chan<- string, failingPr
 	respond := func(status, id string) {
 		fmt.Fprintf(connection, "HTTP/1.1 %s \r\nConnection: close\r\n\r\n{\"id\":%q}", status, id)
 	}
-	if request.URL.Path == access.Heartbeat {
+	if request.URL.Path == proxy.Heartbeat {
 		if failingProbes.Add(-1) < 0 {
 			respond("200", "")
 		}
@@ -218,9 +218,9 @@ func play(connection net.Conn, steps <-chan string, got chan<- string, failingPr
 		failingProbes.Store(2)
 		io.Copy(io.Discard, connection)
 	case "unchanged":
-		respond("502 \r\n"+access.HeaderUnchanged+": true", "")
+		respond("502 \r\n"+proxy.HeaderUnchanged+": true", "")
 	case "crashes":
-		respond("502 \r\n"+access.HeaderEnded+": true", "")
+		respond("502 \r\n"+proxy.HeaderEnded+": true", "")
 	case "refuses", "fails":
 		respond("502", "")
 	default:
@@ -238,8 +238,8 @@ func TestWithoutServer(t *testing.T) {
 	}{
 		"Write":     {"valid", "POST", collection + "/add", timeout},
 		"Deletion":  {"valid", "DELETE", collection, timeout},
-		"Heartbeat": {"valid", "GET", access.Heartbeat, timeout},
-		"Probe":     {"", "GET", access.Heartbeat, unavailable("The Chroma server is away. The gateway holds only requests with a token.")},
+		"Heartbeat": {"valid", "GET", proxy.Heartbeat, timeout},
+		"Probe":     {"", "GET", proxy.Heartbeat, unavailable("The Chroma server is away. The gateway holds only requests with a token.")},
 		"WrongToken": {
 			"wrong", "GET", collection,
 			answer{Status: 401, Message: "This Chroma needs a valid token, and the token of the request is unknown or revoked. A new token can take some minutes to work."},
@@ -380,7 +380,7 @@ func TestRequestOfLeftClientIsDropped(t *testing.T) {
 func TestBusyServerHoldsRequests(t *testing.T) {
 	arrived, finish := make(chan bool, mostToServer), make(chan bool)
 	busy := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, request *http.Request) {
-		if request.URL.Path != access.Heartbeat {
+		if request.URL.Path != proxy.Heartbeat {
 			arrived <- true
 			<-finish
 		}
@@ -421,7 +421,7 @@ func TestBusyClientDelaysNoOther(t *testing.T) {
 	}
 	s.await(fmt.Sprint("chroma_gateway_held_requests ", waiting))
 	var got []string
-	for token, path := range map[string]string{"reader": collection, "no token": access.Heartbeat} {
+	for token, path := range map[string]string{"reader": collection, "no token": proxy.Heartbeat} {
 		go s.send(t.Context(), token, "GET", path, nil)
 		s.await(fmt.Sprint("chroma_gateway_held_requests ", waiting+1))
 		finish <- true

@@ -7,10 +7,10 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/access"
-	"github.com/function-chroma/function-chroma/agent/access/buffer"
-	"github.com/function-chroma/function-chroma/agent/access/cors"
-	"github.com/function-chroma/function-chroma/agent/access/share"
+	"github.com/function-chroma/function-chroma/agent/proxy"
+	"github.com/function-chroma/function-chroma/agent/proxy/buffer"
+	"github.com/function-chroma/function-chroma/agent/proxy/cors"
+	"github.com/function-chroma/function-chroma/agent/proxy/share"
 	"github.com/function-chroma/function-chroma/internal/intake"
 )
 
@@ -59,9 +59,9 @@ func (h *holder) RoundTrip(request *http.Request) (response *http.Response, err 
 	if err != nil {
 		return nil, err
 	}
-	e := &exchange{request: request, effect: access.EffectOf(request), body: content, arrived: time.Now()}
+	e := &exchange{request: request, effect: proxy.EffectOf(request), body: content, arrived: time.Now()}
 	switch {
-	case e.effect == access.Deletes && content.Whole():
+	case e.effect == proxy.Deletes && content.Whole():
 		response, err = h.delete(e)
 	case h.distributed:
 		response, err = h.deliverChecked(e)
@@ -75,7 +75,7 @@ func (h *holder) RoundTrip(request *http.Request) (response *http.Response, err 
 // deliver a request as soon as the server is there.
 func (h *holder) deliver(e *exchange) (*http.Response, error) {
 	for lost := 0; ; time.Sleep(untilNextAttempt) {
-		client, _ := access.ClientOf(e.request.Context())
+		client, _ := proxy.ClientOf(e.request.Context())
 		turn := h.sending.Join(client)
 		if err := h.hold(e, turn); err != nil {
 			turn.End()
@@ -93,8 +93,8 @@ func (h *holder) deliver(e *exchange) (*http.Response, error) {
 			continue
 		case result == answered:
 			return response, nil
-		case e.request.Context().Err() != nil, errors.Is(err, access.ErrLeft):
-			return nil, errors.Join(access.ErrLeft, err) // The error can say that the body is harmful.
+		case e.request.Context().Err() != nil, errors.Is(err, proxy.ErrLeft):
+			return nil, errors.Join(proxy.ErrLeft, err) // The error can say that the body is harmful.
 		}
 		h.server.markAway()
 		if result == unanswered {
@@ -102,8 +102,8 @@ func (h *holder) deliver(e *exchange) (*http.Response, error) {
 		}
 		switch {
 		case result == fatal:
-			return nil, access.ErrEnded
-		case lost > 0 && e.effect != access.Reads && !e.repeatable():
+			return nil, proxy.ErrEnded
+		case lost > 0 && e.effect != proxy.Reads && !e.repeatable():
 			return nil, errors.Join(errLostWrite, err)
 		case lost > 0 && !e.repeatable(), lost == mostUnanswered:
 			return nil, errUnanswered
@@ -151,7 +151,7 @@ func (h *holder) hold(e *exchange, turn *share.Turn) error {
 
 // takePlace among the held requests. The context ends if the client leaves, or if the request must give way.
 func (h *holder) takePlace(e *exchange) (_ context.Context, release func(), _ error) {
-	client, authenticated := access.ClientOf(e.request.Context())
+	client, authenticated := proxy.ClientOf(e.request.Context())
 	isPreflight, pool := cors.IsPreflight(e.request), h.requests
 	switch {
 	case isPreflight && h.origins.Allowed(e.request):
@@ -180,5 +180,5 @@ func whyReleased(ctx context.Context) error {
 	if errors.Is(context.Cause(ctx), errTooMany) {
 		return errTooMany
 	}
-	return access.ErrLeft
+	return proxy.ErrLeft
 }

@@ -9,7 +9,7 @@ import (
 	"path"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/access"
+	"github.com/function-chroma/function-chroma/agent/proxy"
 	"github.com/function-chroma/function-chroma/internal/intake"
 )
 
@@ -24,7 +24,7 @@ var errLargeBody = errors.New("the body is larger than Chroma accepts")
 
 // deliverChecked refuses a request that distributed Chroma would acknowledge, but could not index or read.
 func (h *holder) deliverChecked(e *exchange) (*http.Response, error) {
-	switch operation := access.OperationOf(e.request); operation {
+	switch operation := proxy.OperationOf(e.request); operation {
 	case "create_collection", "update_collection":
 		if max(e.body.Size(), e.request.ContentLength) > intake.LargestDescription {
 			return nil, intake.ErrDescription
@@ -87,7 +87,7 @@ func (f frontend) Description() (intake.Description, error) {
 
 func ask[T any](f frontend, relative string) (answer T, _ error) {
 	write := f.write
-	get := &exchange{request: write.request.Clone(write.request.Context()), effect: access.Reads, arrived: write.arrived}
+	get := &exchange{request: write.request.Clone(write.request.Context()), effect: proxy.Reads, arrived: write.arrived}
 	get.request.Method, get.request.URL = http.MethodGet, write.request.URL.JoinPath(relative) //nolint:gosec // The callers escape the ID.
 	get.request.Header.Del("Accept-Encoding")
 	response, err := f.holder.deliver(get)

@@ -8,7 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
-	"github.com/function-chroma/function-chroma/agent/access"
+	"github.com/function-chroma/function-chroma/agent/proxy"
 	"github.com/function-chroma/function-chroma/internal/intake"
 )
 
@@ -65,7 +65,7 @@ func (m metrics) observe(held time.Duration, err error) {
 		result = resultFull
 	case held == 0:
 		return
-	case errors.Is(err, access.ErrLeft):
+	case errors.Is(err, proxy.ErrLeft):
 		result = resultLeft
 	}
 	m.waits.WithLabelValues(result).Observe(held.Seconds())

@@ -11,7 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/access"
+	"github.com/function-chroma/function-chroma/agent/proxy"
 )
 
 const (
@@ -35,7 +35,7 @@ func heartbeatOf(server *url.URL, transport http.RoundTripper) probe {
 	return func(ctx context.Context) (int, error) {
 		ctx, cancel := context.WithTimeout(ctx, longestProbe)
 		defer cancel()
-		request := &http.Request{Method: http.MethodGet, URL: server.ResolveReference(&url.URL{Path: access.Heartbeat}), Header: http.Header{}}
+		request := &http.Request{Method: http.MethodGet, URL: server.ResolveReference(&url.URL{Path: proxy.Heartbeat}), Header: http.Header{}}
 		response, err := transport.RoundTrip(request.WithContext(ctx))
 		if err != nil {
 			return 0, err //nolint:wrapcheck // The log says what was tried.

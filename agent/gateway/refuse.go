@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"net/http"
 
-	"github.com/function-chroma/function-chroma/agent/access"
+	"github.com/function-chroma/function-chroma/agent/proxy"
 	"github.com/function-chroma/function-chroma/internal/intake"
 )
 
@@ -15,7 +15,7 @@ func (h *holder) refuse(response http.ResponseWriter, err error) {
 		h.metrics.lostWrites.Inc()
 	}
 	status, message := h.explain(err)
-	access.Refuse(response, status, message)
+	proxy.Refuse(response, status, message)
 }
 
 func (h *holder) explain(err error) (status int, message string) {
@@ -53,8 +53,8 @@ func (h *holder) explain(err error) (status int, message string) {
 	case errors.Is(err, errLostWrite):
 		return http.StatusBadGateway,
 			"The Chroma server may have got this write, but did not answer. Check whether it took effect before you send it again."
-	case errors.Is(err, access.ErrEnded):
-		return http.StatusBadGateway, access.MessageEnded
+	case errors.Is(err, proxy.ErrEnded):
+		return http.StatusBadGateway, proxy.MessageEnded
 	}
 	return http.StatusBadGateway, "The Chroma server got this request, but did not answer. Its log may say why."
 }

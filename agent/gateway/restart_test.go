@@ -17,7 +17,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	_ "modernc.org/sqlite"
 
-	"github.com/function-chroma/function-chroma/agent/access"
+	"github.com/function-chroma/function-chroma/agent/proxy"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
@@ -63,8 +63,8 @@ func TestRestartsFailNoRequest(t *testing.T) {
 				ctx, stopAgent := context.WithCancel(t.Context())
 				agent := sync.WaitGroup{}
 				if test.withAgent {
-					listener, proxy := listen(t, address), access.New(&url.URL{Scheme: "http", Host: hidden}, tokens(t), nil)
-					agent.Go(func() { access.Server{}.Serve(ctx, listener, proxy) })
+					listener, handler := listen(t, address), proxy.New(&url.URL{Scheme: "http", Host: hidden}, tokens(t), nil)
+					agent.Go(func() { proxy.Server{}.Serve(ctx, listener, handler) })
 				}
 				_, text, _ := net.SplitHostPort(hidden)
 				port, _ := strconv.Atoi(text)

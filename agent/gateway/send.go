@@ -9,8 +9,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/access"
-	"github.com/function-chroma/function-chroma/agent/access/buffer"
+	"github.com/function-chroma/function-chroma/agent/proxy"
+	"github.com/function-chroma/function-chroma/agent/proxy/buffer"
 )
 
 // longestContinue is how long the server can take to ask for a body. After that, the gateway offers it on another connection.
@@ -32,7 +32,7 @@ const (
 // An exchange is a request on its way through the gateway.
 type exchange struct {
 	request *http.Request
-	effect  access.Effect
+	effect  proxy.Effect
 	body    buffer.Body
 	arrived time.Time
 	// held is how long it has waited for the server.
@@ -44,7 +44,7 @@ type exchange struct {
 // repeatable says whether the server can get the request twice without harm.
 func (e *exchange) repeatable() bool {
 	safe := e.request.Method == http.MethodGet || e.request.Method == http.MethodHead || e.request.Method == http.MethodOptions
-	return (safe || e.effect == access.Reads) && e.body.Whole()
+	return (safe || e.effect == proxy.Reads) && e.body.Whole()
 }
 
 // send a request once. A stopping server closes its idle connections, and a request can be on its way then. Once the server has asked for the
@@ -55,7 +55,7 @@ func (e *exchange) send(transport http.RoundTripper) (*http.Response, outcome, e
 	var ctx context.Context // The response needs it, so only a failure or the end of the client's request ends it.
 	ctx, content.abort = context.WithCancel(httptrace.WithClientTrace(e.request.Context(), trace))
 	hasBody := e.body.Size() > 0 || !e.body.Whole()
-	asks := hasBody && !e.repeatable() && (e.effect == access.Writes || e.effect == access.Reads)
+	asks := hasBody && !e.repeatable() && (e.effect == proxy.Writes || e.effect == proxy.Reads)
 	if e.repeatable() {
 		defer context.AfterFunc(e.server, content.abort)()
 	}
@@ -76,10 +76,10 @@ func (e *exchange) send(transport http.RoundTripper) (*http.Response, outcome, e
 	if err == nil && response.StatusCode != http.StatusBadGateway { // Only the server's agent has this status.
 		return response, answered, nil
 	}
-	unchanged, ended := !connected.Load(), errors.Is(err, access.ErrEnded)
+	unchanged, ended := !connected.Load(), errors.Is(err, proxy.ErrEnded)
 	if err == nil {
-		unchanged = response.Header.Get(access.HeaderUnchanged) != "" && e.body.Whole()
-		ended = response.Header.Get(access.HeaderEnded) != ""
+		unchanged = response.Header.Get(proxy.HeaderUnchanged) != "" && e.body.Whole()
+		ended = response.Header.Get(proxy.HeaderEnded) != ""
 		err = errors.Join(errNoServer, response.Body.Close())
 	}
 	switch {

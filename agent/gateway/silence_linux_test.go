@@ -16,7 +16,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"golang.org/x/net/dns/dnsmessage"
 
-	"github.com/function-chroma/function-chroma/agent/access"
+	"github.com/function-chroma/function-chroma/agent/proxy"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -189,7 +189,7 @@ func (n *network) serve(ip string, writes *atomic.Int64) {
 		io.CopyN(io.Discard, request.Body, 1)
 		stopBefore("body")
 		_, err := io.Copy(io.Discard, request.Body)
-		if err == nil && request.Method != http.MethodGet && access.EffectOf(request) != access.Reads {
+		if err == nil && request.Method != http.MethodGet && proxy.EffectOf(request) != proxy.Reads {
 			writes.Add(1)
 		}
 		stopBefore("answer")

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/access"
+	"github.com/function-chroma/function-chroma/agent/proxy"
 	"github.com/function-chroma/function-chroma/test/support/mounted"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
@@ -45,14 +45,14 @@ func startChroma(t *testing.T, version string) chroma {
 	whole, limited := t.TempDir(), t.TempDir()
 	mounted.Secret(t, whole, map[string]string{"app": "valid"})
 	mounted.Secret(t, limited, map[string]string{"shop": "{token: limited, tenant: default_tenant}"})
-	known := access.NewTokens(whole, limited, func(err error) { t.Error(err) })
+	known := proxy.NewTokens(whole, limited, func(err error) { t.Error(err) })
 	owners := func(_ context.Context, _ string, found func(id, tenant, database string)) error {
 		found(items.ID, "default_tenant", "default_database")
 		return nil
 	}
 	serve := func(name, certificate string, handler http.Handler) *url.URL {
 		listener := listen(t, "127.0.0.1:0")
-		go access.Server{Certificate: certificate}.Serve(t.Context(), listener, handler)
+		go proxy.Server{Certificate: certificate}.Serve(t.Context(), listener, handler)
 		address := &url.URL{Scheme: "http", Host: listener.Addr().String()}
 		if certificate != "" {
 			address.Scheme = "https"
@@ -60,7 +60,7 @@ func startChroma(t *testing.T, version string) chroma {
 		c.ways[name] = address.String()
 		return address
 	}
-	gateway := func(name, certificate string, to *url.URL, tokens *access.Tokens) {
+	gateway := func(name, certificate string, to *url.URL, tokens *proxy.Tokens) {
 		options := Options{Server: to, HoldTimeout: time.Minute, Tokens: tokens, Certificate: certificate, Log: slog.New(slog.DiscardHandler)}
 		serve(name, certificate, New(t.Context(), options))
 	}
@@ -68,7 +68,7 @@ func startChroma(t *testing.T, version string) chroma {
 	secured := httptest.NewTLSServer(nil)
 	defer secured.Close()
 	for suffix, certificate := range map[string]string{"": "", "WithTLS": mounted.Certificate(t, secured.TLS.Certificates[0])} {
-		gateway("Gateway"+suffix, certificate, serve("Proxy"+suffix, certificate, access.New(direct, known, owners)), known)
+		gateway("Gateway"+suffix, certificate, serve("Proxy"+suffix, certificate, proxy.New(direct, known, owners)), known)
 	}
 	gateway("GatewayAlone", "", direct, nil)
 	return c

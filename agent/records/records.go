@@ -11,7 +11,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/access"
+	"github.com/function-chroma/function-chroma/agent/proxy"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	tokens "github.com/function-chroma/function-chroma/internal/token"
 	"github.com/function-chroma/function-chroma/internal/transfer"
@@ -37,7 +37,7 @@ func (c Connector) Connect(to arguments.Chroma, config chromaapi.Config) (*chrom
 	config.Backlog, config.CompactorMemory = c.Backlog, c.CompactorMemory
 	config.Waiting = func(cause error) { fmt.Fprintf(os.Stderr, "waiting for %s: %v\n", to.Server, cause) }
 	if to.Tokens != "" {
-		files, err := access.ReadSecret(to.Tokens)
+		files, err := proxy.ReadSecret(to.Tokens)
 		client, found := tokens.Administrator(tokens.Clients(files, nil))
 		if !found {
 			return nil, errors.Join(fmt.Errorf("the Secret with the tokens for %s does not exist, or has none", to.Server), err)

@@ -14,7 +14,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/agent/access"
+	"github.com/function-chroma/function-chroma/agent/proxy"
 	"github.com/function-chroma/function-chroma/test/support/server"
 )
 
@@ -36,7 +36,7 @@ except chromadb.errors.ChromaError as error:
 	} {
 		proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if strings.HasSuffix(r.URL.Path, "/add") {
-				access.Refuse(w, status, "The advice.")
+				proxy.Refuse(w, status, "The advice.")
 				return
 			}
 			httputil.NewSingleHostReverseProxy(chroma).ServeHTTP(w, r)

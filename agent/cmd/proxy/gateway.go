@@ -13,9 +13,9 @@ import (
 
 	"k8s.io/utils/ptr"
 
-	"github.com/function-chroma/function-chroma/agent/access"
 	"github.com/function-chroma/function-chroma/agent/adminport"
 	"github.com/function-chroma/function-chroma/agent/gateway"
+	"github.com/function-chroma/function-chroma/agent/proxy"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/report"
@@ -52,7 +52,7 @@ func (g Gateway) Run(ctx context.Context, out io.Writer) error {
 		Origins: strings.Fields(g.Origins),
 	}
 	if g.Tokens != "" {
-		options.Tokens = access.NewTokens(g.Tokens, g.LimitedTokens, log)
+		options.Tokens = proxy.NewTokens(g.Tokens, g.LimitedTokens, log)
 	}
 	clients, err := (&net.ListenConfig{}).Listen(ctx, "tcp", g.Proxy)
 	if err != nil {
@@ -70,12 +70,12 @@ func (g Gateway) Run(ctx context.Context, out io.Writer) error {
 	routes.Handle("GET "+report.PathMetrics, holding.Metrics())
 	go adminport.Serve(running, log, g.Address, routes, nil)
 	go func() {
-		refusing := access.Server{Certificate: g.Certificate}
+		refusing := proxy.Server{Certificate: g.Certificate}
 		if err := refusing.Serve(running, hibernated, http.HandlerFunc(gateway.Hibernated)); err != nil {
 			log(err)
 		}
 	}()
-	return access.Server{
+	return proxy.Server{
 		Certificate: g.Certificate, MostConnections: gateway.MostConnections, Drain: v1alpha1.GatewayDrainTime,
 	}.Serve(ctx, clients, holding)
 }

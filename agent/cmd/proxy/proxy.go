@@ -12,8 +12,8 @@ import (
 	"net/url"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/access"
 	"github.com/function-chroma/function-chroma/agent/adminport"
+	"github.com/function-chroma/function-chroma/agent/proxy"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/report"
@@ -41,17 +41,17 @@ func (p Proxy) Run(ctx context.Context, out io.Writer) error {
 		return fmt.Errorf("cannot serve clients: %w", err)
 	}
 	log := func(err error) { fmt.Fprintln(out, err) }
-	tokens := access.NewTokens(p.Tokens, p.LimitedTokens, log)
-	requests, routes := access.NewRequestMetrics(), http.NewServeMux()
+	tokens := proxy.NewTokens(p.Tokens, p.LimitedTokens, log)
+	requests, routes := proxy.NewRequestMetrics(), http.NewServeMux()
 	routes.Handle("GET "+report.PathMetrics, requests.Handler(tokens))
 	routes.Handle("GET "+v1alpha1.GatewayReadyPath, healthOf(frontend))
 	running, stop := context.WithCancel(context.WithoutCancel(ctx))
 	defer stop()
 	go adminport.Serve(running, log, p.Address, routes, nil)
 
-	logRequest := access.Log(slog.New(slog.NewJSONHandler(out, nil)))
-	proxy := access.NewForFrontend(frontend, tokens, logRequest, requests.Observe)
-	return access.Server{Certificate: p.Certificate, Drain: proxyDrainTime}.Serve(ctx, listener, proxy)
+	logRequest := proxy.Log(slog.New(slog.NewJSONHandler(out, nil)))
+	handler := proxy.NewForFrontend(frontend, tokens, logRequest, requests.Observe)
+	return proxy.Server{Certificate: p.Certificate, Drain: proxyDrainTime}.Serve(ctx, listener, handler)
 }
 
 // healthOf passes on whether a frontend has found the other components. Its answer has no data of users.
@@ -61,7 +61,7 @@ func healthOf(frontend *url.URL) http.Handler {
 			request.Out.URL = frontend.ResolveReference(&url.URL{Path: "/api/v2/healthcheck"})
 			request.Out.Body, request.Out.ContentLength = nil, 0
 		},
-		Transport: access.NewTransport(&net.Dialer{}),
+		Transport: proxy.NewTransport(&net.Dialer{}),
 		ErrorHandler: func(response http.ResponseWriter, _ *http.Request, _ error) {
 			response.WriteHeader(http.StatusBadGateway)
 		},

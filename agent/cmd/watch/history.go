@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/access"
+	"github.com/function-chroma/function-chroma/agent/proxy"
 	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 	"github.com/function-chroma/function-chroma/agent/volume/log"
 	"github.com/function-chroma/function-chroma/internal/history"
@@ -32,7 +32,7 @@ func (s *sidecar) history() http.Handler {
 	if s.tokens == nil {
 		return counter
 	}
-	return access.ProtectHistory(s.tokens, counter)
+	return proxy.ProtectHistory(s.tokens, counter)
 }
 
 // A counter runs one count at a time: the agent has little memory and CPU time, and may also be the proxy.

@@ -10,8 +10,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/wait"
 
-	"github.com/function-chroma/function-chroma/agent/access"
 	"github.com/function-chroma/function-chroma/agent/continuous"
+	"github.com/function-chroma/function-chroma/agent/proxy"
 	"github.com/function-chroma/function-chroma/internal/report"
 )
 
@@ -42,12 +42,12 @@ func (s *sidecar) reportLoss(ctx context.Context, log func(error)) {
 
 // unlessLost keeps clients from a new database. The probes still pass, so that the kubelet kills no server.
 func (s *sidecar) unlessLost(server *url.URL, next http.Handler) http.Handler {
-	lost := access.ForBrowsers(server, http.HandlerFunc(func(response http.ResponseWriter, _ *http.Request) {
-		access.Refuse(response, http.StatusServiceUnavailable,
+	lost := proxy.ForBrowsers(server, http.HandlerFunc(func(response http.ResponseWriter, _ *http.Request) {
+		proxy.Refuse(response, http.StatusServiceUnavailable,
 			"The data is unavailable, because the volume has lost its database. Run kubectl chroma status.")
 	}))
 	return http.HandlerFunc(func(response http.ResponseWriter, request *http.Request) {
-		if request.URL.EscapedPath() != access.Heartbeat && s.witness.SeesLoss() {
+		if request.URL.EscapedPath() != proxy.Heartbeat && s.witness.SeesLoss() {
 			lost.ServeHTTP(response, request)
 			return
 		}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/agent/access"
+	"github.com/function-chroma/function-chroma/agent/proxy"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/history"
 	"github.com/function-chroma/function-chroma/internal/report"
@@ -28,7 +28,7 @@ func TestNamesOfCollectionsNeedAToken(t *testing.T) {
 		Prepared: &v1alpha1.VolumeStatus{State: v1alpha1.VolumeIndexRebuilt, Collections: []string{"NAME"}, Message: "NAME", Compact: &v1alpha1.CompactResult{Message: "NAME"}},
 	}
 	for _, failure := range []error{nil, errors.New("NAME")} {
-		w := &sidecar{tokens: access.NewTokens(tokens, limited, nil), requests: access.NewRequestMetrics(), volume: &described{read: func() (report.Volume, error) { return found, failure }}}
+		w := &sidecar{tokens: proxy.NewTokens(tokens, limited, nil), requests: proxy.NewRequestMetrics(), volume: &described{read: func() (report.Volume, error) { return found, failure }}}
 		for _, test := range []struct {
 			path, token string
 			names       int

@@ -11,7 +11,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/wait"
 
-	"github.com/function-chroma/function-chroma/agent/access"
+	"github.com/function-chroma/function-chroma/agent/proxy"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 )
@@ -19,7 +19,7 @@ import (
 // rebuild the indexes that prepare deleted. The server builds an index at the first request to its collection. To save
 // memory, the agent requests one collection after the other.
 func (s *sidecar) rebuild(ctx context.Context, log func(error)) {
-	answers := func(ctx context.Context) (bool, error) { return s.get(ctx, access.Heartbeat) == nil, nil }
+	answers := func(ctx context.Context) (bool, error) { return s.get(ctx, proxy.Heartbeat) == nil, nil }
 	if wait.PollUntilContextCancel(ctx, time.Second, true, answers) != nil {
 		return
 	}
@@ -39,7 +39,7 @@ func (s *sidecar) rebuild(ctx context.Context, log func(error)) {
 func (s *sidecar) answers(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
-	return s.get(ctx, access.Heartbeat) == nil
+	return s.get(ctx, proxy.Heartbeat) == nil
 }
 
 // pathOf a collection in the server's API.

@@ -4,7 +4,7 @@ import (
 	"context"
 	"sync"
 
-	"github.com/function-chroma/function-chroma/agent/access/exact"
+	"github.com/function-chroma/function-chroma/agent/proxy/exact"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/agent/volume/state"

@@ -5,7 +5,7 @@ import (
 	"net"
 	"net/http"
 
-	"github.com/function-chroma/function-chroma/agent/access"
+	"github.com/function-chroma/function-chroma/agent/proxy"
 	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 )
 
@@ -35,5 +35,5 @@ func (s *sidecar) tenantsForPlugin() http.Handler {
 	if s.tokens == nil {
 		return forwarded
 	}
-	return access.ProtectNames(s.tokens, "the list of tenants", forwarded)
+	return proxy.ProtectNames(s.tokens, "the list of tenants", forwarded)
 }

@@ -18,11 +18,11 @@ import (
 
 	"k8s.io/utils/ptr"
 
-	"github.com/function-chroma/function-chroma/agent/access"
-	"github.com/function-chroma/function-chroma/agent/access/exact"
 	"github.com/function-chroma/function-chroma/agent/adminport"
 	"github.com/function-chroma/function-chroma/agent/continuous"
 	"github.com/function-chroma/function-chroma/agent/openfiles"
+	"github.com/function-chroma/function-chroma/agent/proxy"
+	"github.com/function-chroma/function-chroma/agent/proxy/exact"
 	"github.com/function-chroma/function-chroma/agent/termination"
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/brake"
@@ -51,10 +51,10 @@ type sidecar struct {
 
 	// state is locked while its file changes.
 	state    *sync.Mutex
-	requests *access.RequestMetrics
+	requests *proxy.RequestMetrics
 	volume   *described
 	// tokens is nil without the proxy.
-	tokens *access.Tokens
+	tokens *proxy.Tokens
 	// searcher is nil without exact searches.
 	searcher *exact.Searcher
 	// steps is nil without a continuous backup.
@@ -90,7 +90,7 @@ func newSidecar(flags Watch) *sidecar {
 		witness = loss.NewWitness(flags.Folder, loss.Memory(flags.Relayed))
 	}
 	return &sidecar{
-		Watch: flags, state: &sync.Mutex{}, requests: access.NewRequestMetrics(), suspicions: make(chan struct{}, 1),
+		Watch: flags, state: &sync.Mutex{}, requests: proxy.NewRequestMetrics(), suspicions: make(chan struct{}, 1),
 		witness: witness, lost: make(chan struct{}), needs: make(chan struct{}, 1),
 	}
 }
@@ -130,7 +130,7 @@ func (s *sidecar) run(ctx context.Context, out io.Writer, log func(error)) error
 	serving, endServing := context.WithCancel(ctx)
 	defer endServing()
 	if s.Tokens != "" {
-		s.tokens = access.NewTokens(s.Tokens, s.LimitedTokens, log)
+		s.tokens = proxy.NewTokens(s.Tokens, s.LimitedTokens, log)
 		if err := s.protect(serving, out, &clients); err != nil {
 			return err // Nobody can reach the server until the agent runs again.
 		}
@@ -170,16 +170,16 @@ func (s *sidecar) protect(ctx context.Context, out io.Writer, clients *sync.Wait
 	if s.ExactSearch {
 		s.searcher = exact.New(searched.describe)
 	}
-	logged := access.Log(slog.New(slog.NewJSONHandler(out, nil)))
-	proxy := access.NewWithSearcher(server, s.tokens, owners, s.searcher, logged, s.requests.Observe)
-	proxy = s.unlessLost(server, proxy)
+	logged := proxy.Log(slog.New(slog.NewJSONHandler(out, nil)))
+	handler := proxy.NewWithSearcher(server, s.tokens, owners, s.searcher, logged, s.requests.Observe)
+	handler = s.unlessLost(server, handler)
 	clients.Go(func() {
 		defer searched.close()
 		if s.ExactSearch { // With the agent's small heap, the garbage collector would run after every few searches.
 			ballast := make([]byte, 32<<20)
 			defer runtime.KeepAlive(ballast)
 		}
-		if err := (access.Server{Certificate: s.Certificate}).Serve(ctx, listener, proxy); err != nil {
+		if err := (proxy.Server{Certificate: s.Certificate}).Serve(ctx, listener, handler); err != nil {
 			fmt.Fprintln(out, err)
 		}
 	})

@@ -24,7 +24,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/agent/access"
+	"github.com/function-chroma/function-chroma/agent/proxy"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
@@ -118,7 +118,7 @@ func runPod(t *testing.T, s *fixture.Server, program server.Program) (port strin
 	if err != nil {
 		t.Fatal(err)
 	}
-	proxy := access.New(address, access.NewTokens(folders[whole], folders[limited], func(err error) { t.Log(err) }),
+	handler := proxy.New(address, proxy.NewTokens(folders[whole], folders[limited], func(err error) { t.Log(err) }),
 		func(ctx context.Context, id string, found func(id, tenant, database string)) error {
 			return chromadb.Owners(ctx, data, id, found)
 		})
@@ -130,7 +130,7 @@ func runPod(t *testing.T, s *fixture.Server, program server.Program) (port strin
 	if err != nil {
 		t.Fatal(err)
 	}
-	go access.Server{Certificate: folder}.Serve(t.Context(), listener, proxy)
+	go proxy.Server{Certificate: folder}.Serve(t.Context(), listener, handler)
 	toPod := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "https", Host: listener.Addr().String()})
 	toPod.Transport = &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}
 	s.RealTime, s.Fault = true, func(w http.ResponseWriter, r *http.Request) bool {
