@@ -7452,6 +7452,11 @@ spec:
                     description: 'Emptied: the volume has lost its database, although
                       a server had data on it.'
                     type: boolean
+                  fault:
+                    description: 'Fault says why the agent refuses all writes: DiskFull,
+                      QuotaExceeded, DiskError, WriteLock or NoAnswer. Not set: it
+                      refuses none.'
+                    type: string
                   historyShortened:
                     description: 'HistoryShortened: the volume was short of space,
                       so the log keeps less history than spec.storage.history.'
@@ -7514,8 +7519,7 @@ spec:
                     type: string
                   restart:
                     description: 'Restart: the agent asks the function to replace
-                      the Pod, because the server has stalled. It asks once for each
-                      entry of the log.'
+                      the Pod, because a new server would end a stall or a fault.'
                     type: boolean
                   sparseReady:
                     description: |-

@@ -16,6 +16,7 @@ import (
 const (
 	CommandPrepare   = "prepare"
 	CommandWatch     = "watch"
+	CommandReport    = "report"
 	CommandBackup    = "backup"
 	CommandRestore   = "restore"
 	CommandSnapshots = "snapshots"
@@ -68,6 +69,11 @@ type Watch struct {
 }
 
 func (*Watch) name() string { return CommandWatch }
+
+// Report passes a changed status of the volume from Watch to the function. It does not mount the volume.
+type Report struct{}
+
+func (*Report) name() string { return CommandReport }
 
 // Gateway holds the requests of clients while the server restarts.
 type Gateway struct {

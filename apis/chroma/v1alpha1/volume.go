@@ -57,7 +57,10 @@ type VolumeStatus struct {
 	// SuspectVectors: the agent took vectors from a damaged index, so some of them can be old or torn.
 	// +optional
 	SuspectVectors bool `json:"suspectVectors,omitempty"`
-	// Restart: the agent asks the function to replace the Pod, because the server has stalled. It asks once for each entry of the log.
+	// Fault says why the agent refuses all writes: DiskFull, QuotaExceeded, DiskError, WriteLock or NoAnswer. Not set: it refuses none.
+	// +optional
+	Fault Fault `json:"fault,omitempty"`
+	// Restart: the agent asks the function to replace the Pod, because a new server would end a stall or a fault.
 	// +optional
 	Restart bool `json:"restart,omitempty"`
 	// WithoutWAL: SQLite's WAL mode does not work on this volume, for example on NFS. Without it, backups are not possible.
@@ -94,6 +97,23 @@ const (
 	VolumeReadOnly Unwritable = "ReadOnly"
 	// VolumeOfOtherUser has a folder or a file that the user of the Pod may not change.
 	VolumeOfOtherUser Unwritable = "OtherUser"
+)
+
+// A Fault keeps a running server from storing writes.
+type Fault string
+
+// The faults.
+const (
+	// FaultDiskFull: the file system has no space left.
+	FaultDiskFull Fault = "DiskFull"
+	// FaultQuotaExceeded: a quota of the file system allows no more data.
+	FaultQuotaExceeded Fault = "QuotaExceeded"
+	// FaultDiskError: the disk has returned an error.
+	FaultDiskError Fault = "DiskError"
+	// FaultWriteLock: SQLite's write lock stays taken, and the transaction makes no progress.
+	FaultWriteLock Fault = "WriteLock"
+	// FaultNoAnswer: the server no longer answers its heartbeat.
+	FaultNoAnswer Fault = "NoAnswer"
 )
 
 // HadNoData says whether no server had opened the volume when the agent prepared it.
