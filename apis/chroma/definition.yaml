@@ -5580,7 +5580,7 @@ spec:
               exactSearch:
                 description: |-
                   ExactSearch lets the agent answer a search whose filter has few matches, like the chunks of one file. That is much
-                  faster in a large collection, and such an answer misses no neighbor. It needs access. A change restarts the server.
+                  faster in a large collection, and such an answer misses no neighbor. It needs the agent. A change restarts the server.
                 type: boolean
               gateway:
                 description: Gateway holds the requests of clients while the server
@@ -6458,12 +6458,6 @@ spec:
               message: 'exactSearch is only for mode single-node: remove it'
               reason: FieldValueForbidden
               rule: self.mode != 'distributed' || !has(self.exactSearch) || !self.exactSearch
-            - fieldPath: .exactSearch
-              message: 'exactSearch needs the agent as the proxy in front of the server:
-                set access, or remove exactSearch'
-              reason: FieldValueForbidden
-              rule: self.mode == 'distributed' || !has(self.exactSearch) || !self.exactSearch
-                || has(self.access)
             - fieldPath: .maxMemory
               message: 'maxMemory is only for mode single-node: remove it'
               reason: FieldValueForbidden

@@ -45,8 +45,9 @@ const (
 	HasCeiling         Case = "has-ceiling" // The size in question may grow.
 	LogNotKept         Case = "log-not-kept"
 	NoProfile          Case = "no-profile"
-	ServerKept         Case = "server-kept" // The function does not restart a stalled server.
-	CanRetry           Case = "can-retry"   // A restart tries the refused spec again.
+	ServerKept         Case = "server-kept"  // The function does not restart a stalled server.
+	KilledProxy        Case = "killed-proxy" // It ran out of memory.
+	CanRetry           Case = "can-retry"    // A restart tries the refused spec again.
 	NeverServed        Case = "never-served"
 	AgentOff           Case = "agent-off"
 	NoAgentImage       Case = "no-agent-image"

@@ -8,6 +8,8 @@ const (
 	PodReady              Reason = "PodReady" // The server of a single node, in singlenode.go.
 	PodStarting           Reason = "PodStarting"
 	PodNotReady           Reason = "PodNotReady"
+	ProxyDown             Reason = "ProxyDown"
+	ProxyFailed           Reason = "ProxyFailed"
 	PodTerminating        Reason = "PodTerminating"
 	PodFailed             Reason = "PodFailed"
 	Hibernated            Reason = "Hibernated"

@@ -16,6 +16,7 @@ func SingleNode() []Entry {
 	follow := do("To follow the progress", "kubectl chroma status <name> -n <namespace> -w")
 	provider := do("If this lasts, check whether provider-kubernetes is healthy", "kubectl get objects.kubernetes.m.crossplane.io -n <namespace>")
 	lastLog := do("To see why it exited", "kubectl logs <pod> -n <namespace> --previous")
+	proxyLog := do("To see why the proxy ended", "kubectl logs <pod> -n <namespace> -c watch --previous")
 	describe := do("To see the error", "kubectl describe pod <pod> -n <namespace>")
 	goBack := keepImage("To go back to the last image")
 	sizeBack := patch("To keep the size", `{"storage":{"size":"<size>"}}`)
@@ -33,6 +34,17 @@ func SingleNode() []Entry {
 			because("A new version migrates the data before it answers. On a large volume this takes minutes."),
 		waiting(PodNotReady, on(ServerReady), "The server in Pod <pod> runs but fails its readiness probe.",
 			do("To read its log", "kubectl logs <pod> -n <namespace>")),
+		waiting(ProxyDown, on(ServerReady), "The proxy in Pod <pod> has stopped, so clients cannot reach the server.",
+			advise("If this happens again, give the namespace room for a larger agent, or raise agent.resources in the "+
+				"installation's settings.").when(KilledProxy),
+			proxyLog).
+			because("The server keeps running. The kubelet starts the proxy again, but waits longer after each crash. " +
+				"To end that wait, the function replaces the Pod, at most once a minute."),
+		problem(ProxyFailed, on(ServerReady), "Clients cannot reach the server in Pod <pod>, because its proxy does not run.",
+			proxyLog,
+			advise("If agent.image in the installation's settings names an earlier release, remove it.")).
+			because("This Chroma cannot run without the agent, because of spec.access or a restore. " +
+				"While the proxy crashes, the function tries a new Pod every five minutes."),
 		waiting(PodTerminating, on(ServerReady), "Pod <pod> is stopping. The function creates the next Pod after that.",
 			follow).
 			because("Do not force-delete the Pod. Its server may still run, and two servers on one volume damage the index."),

@@ -55,14 +55,19 @@ type Agent struct {
 	Image            string
 	FunctionRevision string
 	PullSecrets      []string
-	// Resources while the server runs.
+	// Sizes of the agent beside a server, the best first. A Pod gets the first one that its namespace affords.
+	Sizes []AgentSize
+	// Resources are for the container watch if no size fits. The Pod then has no container report.
 	Resources corev1.ResourceRequirements
-	// ProxyResources replace them if the agent is the proxy in front of the server.
+	// ProxyResources are for the proxy in front of a frontend of distributed Chroma.
 	ProxyResources corev1.ResourceRequirements
-	// BackupResources replace them if the agent serves backups, and the namespace affords it. The best come first.
-	BackupResources []corev1.ResourceRequirements
-	// ReportResources are for the container beside the proxy that reports a changed status.
+	// ReportResources are for a container that only reports.
 	ReportResources corev1.ResourceRequirements
+}
+
+// An AgentSize has the resources of the two containers beside a server.
+type AgentSize struct {
+	Watch, Report corev1.ResourceRequirements
 }
 
 // Unavailable says that no image is known, like outside a cluster.

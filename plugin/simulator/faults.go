@@ -52,6 +52,8 @@ type ImageFault struct {
 	OOM      bool
 	// OnlySideContainers says that only containers beside the first one of a Pod misbehave, and no init containers.
 	OnlySideContainers bool
+	// NoProxy runs, but does not listen for clients, like an agent of an earlier release.
+	NoProxy bool
 	// NeverReady runs, and fails its readiness probe.
 	NeverReady bool
 	// IgnoresTerm runs until the end of the grace period.

@@ -2,6 +2,7 @@ package simulator
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -20,6 +21,8 @@ type otherContainer struct {
 
 	sideContainer bool
 	arguments     []string
+	// isProxy says that the probes of the first container pass through this one.
+	isProxy bool
 }
 
 // initialize runs the init containers of a Pod one after the other, and says whether all have ended. Once the first container runs, the others
@@ -31,6 +34,7 @@ func (c *kubelet) initialize(pod *unstructured.Unstructured, k *container) bool 
 			k.others = append(k.others, &otherContainer{
 				Name: spec.Name, Image: spec.Image, State: waitingFor("PodInitializing"),
 				sideContainer: i >= len(of.InitContainers), arguments: spec.Args,
+				isProxy: slices.ContainsFunc(spec.Args, func(arg string) bool { return strings.HasPrefix(arg, "--server=") }),
 			})
 		}
 	}
@@ -77,7 +81,8 @@ func (c *kubelet) runOther(pod *unstructured.Unstructured, k *container, one *ot
 		c.backOff(k.key, &one.attempts)
 	} else {
 		one.State = corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: metav1.NewTime(c.Now())}}
-		one.Started, one.Ready = new(true), one.sideContainer
+		one.Started = new(!one.isProxy || !fault.Exits && !fault.NoProxy)
+		one.Ready = one.sideContainer && *one.Started
 		c.Later(Task{ActorKubelet, k.key}, initTime)
 	}
 	c.reportOthers(pod, k)
@@ -153,4 +158,9 @@ func (k *container) report(status map[string]any) bool {
 		status["initContainerStatuses"] = initial
 	}
 	return ready
+}
+
+// reachable says whether the kubelet's probes get through to the first container.
+func (k *container) reachable() bool {
+	return !slices.ContainsFunc(k.others, func(one *otherContainer) bool { return one.isProxy && !one.Ready })
 }

@@ -50,6 +50,8 @@ type container struct {
 	mounted bool
 	// others are the init containers, and the containers that run beside this one.
 	others []*otherContainer
+	// probed says that a probe has reached the container since its start.
+	probed bool
 	// stopping is when the container ends after SIGTERM.
 	stopping time.Time
 }
@@ -203,7 +205,8 @@ func (c *kubelet) checkRunning(pod *unstructured.Unstructured, k *container, fau
 		c.exit(pod, k, fault, "")
 		return
 	}
-	if !k.Ready && !fault.NeverReady {
+	k.probed, k.Ready = k.probed || k.reachable(), k.Ready && k.reachable()
+	if !k.Ready && !fault.NeverReady && k.reachable() {
 		k.Ready, k.backOff = true, 0
 		for _, pvc := range k.pvcs {
 			c.volumes[pvc].answered()
@@ -241,6 +244,7 @@ func (c *kubelet) stop(k *container, code int64, reason string) {
 		ExitCode: int32(code), Reason: reason, StartedAt: k.State.Running.StartedAt, FinishedAt: metav1.NewTime(c.Now()),
 	}
 	k.State, k.Ready, k.ImageID, k.ContainerID = k.LastTerminationState, false, "", ""
+	k.probed = false
 	for _, pvc := range k.pvcs {
 		c.volumes[pvc].close(k.uid, c.Now())
 	}
@@ -284,7 +288,7 @@ func (c *kubelet) reportWaiting(pod *unstructured.Unstructured, k *container, re
 
 // reportPod writes the status of a Pod, with some fields more.
 func (c *kubelet) reportPod(live *unstructured.Unstructured, k *container, phase string, fields map[string]any) {
-	k.Started = new(k.running())
+	k.Started = new(k.running() && (k.probed || k.reachable()))
 	pod := c.draftOf(live, ActorKubelet, "kubelet")
 	status := statusOf(pod.object)
 	maps.Copy(status, fields)

@@ -75,7 +75,7 @@ func (p *pod) start(ctx context.Context) (err error) {
 	address := "127.0.0.1:" + strconv.Itoa(port)
 	p.address, p.backups = address, "127.0.0.2:"+strconv.Itoa(port)
 	p.watch = command(ctx, p.agent(), objects.Watch, "--folder="+p.volume(), "--address="+address, "--backups="+p.backups, "--server="+p.running.URL,
-		"--password="+p.password(), "--continuous="+strconv.FormatBool(p.continuous))
+		"--proxy=127.0.0.3:"+strconv.Itoa(port), "--password="+p.password(), "--continuous="+strconv.FormatBool(p.continuous))
 	if err := p.watch.Start(); err != nil {
 		return fmt.Errorf("cannot start the agent: %w", err)
 	}

@@ -213,6 +213,7 @@ var notAboutData = reasons{
 	finding.AccessNeedsAgent, finding.NetworkPolicyRefused, finding.PodRefused, finding.ServiceRefused, finding.ConfigRefused, finding.CrashLoopBackOff,
 	finding.ImagePullBackOff, finding.ContainerError, finding.OOMKilled, finding.SegmentationFault, finding.IllegalInstruction, finding.Completed,
 	finding.InvalidSpec, finding.ClaimRequired, finding.ImageRewritten, finding.MetadataRefused, finding.AgentOutdated,
+	finding.ProxyFailed,
 	// The rules for versions, which leave the data unchanged.
 	finding.Downgrade, finding.DowngradeChangesFormat, finding.ProductChange, finding.ProductChangeNotKnown, finding.UpgradeNotKnown,
 	finding.SettingsOutsideLimits, finding.SparseWritesUnfinished, finding.DataFormatUnknown, finding.BackupsAtRisk, finding.DataVersionUnknown,

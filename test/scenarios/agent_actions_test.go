@@ -15,7 +15,11 @@ const withoutAgentWithin = time.Minute
 
 // agentFaults are an image that is missing, prepare that crashes, and watch that crashes.
 func agentFaults() []simulator.ImageFault {
-	return []simulator.ImageFault{{Pull: true}, {Exits: true, ExitCode: 2}, {Exits: true, ExitCode: 2, OnlySideContainers: true}}
+	return []simulator.ImageFault{{Pull: true}, {Exits: true, ExitCode: 2}, crashingProxy()}
+}
+
+func crashingProxy() simulator.ImageFault {
+	return simulator.ImageFault{Exits: true, ExitCode: 2, OnlySideContainers: true}
 }
 
 func (r *run) breakAgent(c *choice) bool {

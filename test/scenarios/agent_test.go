@@ -33,6 +33,7 @@ func TestServerStartsWithoutBrokenAgent(t *testing.T) {
 	skip.Below(t, level.All)
 	for name, fault := range map[string]simulator.ImageFault{
 		"NoImage": {Pull: true}, "PrepareCrashes": {Exits: true, ExitCode: 2},
+		"ProxyCrashes": crashingProxy(), "OlderAgent": {NoProxy: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := ready(t, image159)
@@ -83,49 +84,14 @@ func TestServerStartsWithoutMirroredAgent(t *testing.T) {
 	}
 }
 
-func TestCrashingAgentKeepsServerReady(t *testing.T) {
-	w := ready(t, image159)
-	pod := w.pod("demo").GetUID()
-	w.SetImageFault(agentImage, simulator.ImageFault{Exits: true, ExitCode: 2, OnlySideContainers: true})
-	w.settle()
-	if status, _, _ := simulator.Condition(w.Get(kindPod, namespace, "demo-1"), "Ready"); status != "False" {
-		t.Fatalf("the agent does not crash: Pod Ready=%s", status)
-	}
-	w.want("demo", finding.ServerReady, metav1.ConditionTrue, finding.PodReady)
-	if w.pod("demo").GetUID() != pod {
-		t.Errorf("the Pod was replaced")
-	}
-}
-
-// TestCrashedServerRestartsBesideCrashingAgent in the same Pod, although the spec is refused.
-func TestCrashedServerRestartsBesideCrashingAgent(t *testing.T) {
-	skip.Below(t, level.Merge)
-	r := newRun(t, 1, realFunction)
-	r.spec.Spec.Image = image159
-	r.did(r.createXR(nil))
-	r.settle()
-	pod := r.pod("demo").GetUID()
-	r.SetImageFault(agentImage, simulator.ImageFault{Exits: true, ExitCode: 2, OnlySideContainers: true})
-	r.spec.Spec.Image = image141
-	r.did(r.applySpec())
-	r.settle()
-	r.CrashPod(namespace, "demo-1", 137, false)
-	r.Advance(withoutAgentWithin)
-	r.want("demo", finding.ServerReady, metav1.ConditionTrue, finding.PodReady)
-	if r.pod("demo").GetUID() != pod {
-		t.Error("the Pod was replaced")
-	}
-	r.check(t)
-}
-
-// TestProductChangesAfterCrashingAgent: only the Pod was unready, but the server was ready on its data.
+// TestProductChangesAfterCrashingAgent: the first server was never ready, but it has opened the data.
 func TestProductChangesAfterCrashingAgent(t *testing.T) {
 	skip.Below(t, level.Merge)
 	r := newRun(t, 1, realFunction)
 	r.SetImageFault(agentImage, simulator.ImageFault{Exits: true, ExitCode: 2, OnlySideContainers: true})
 	r.spec.Spec.Image = image159
 	r.did(r.createXR(nil))
-	r.reach(func() bool { return r.because(finding.ServerReady) == finding.PodReady }) // The agent has not started again yet.
+	r.reach(func() bool { return r.because(finding.ServerReady) == finding.PodReady })
 	r.spec.Spec.Image = preview3
 	r.did(r.applySpec())
 	r.settle()

@@ -58,28 +58,47 @@ func TestAgentGetsWhatNamespaceAffords(t *testing.T) {
 	policy := func(refused func(name, cpu string) bool) func(*world) {
 		return func(w *world) { w.refuseContainers(refused) }
 	}
-	const small, proxy = "watch 100m 64Mi", "watch 1 256Mi"
+	const needed, report = "watch 100m 64Mi", "report 50m 32Mi"
+	full, half := []string{"watch 1 256Mi", report}, []string{"watch 500m 128Mi", report}
+	shared, plain := []string{"watch 80m 48Mi", "report 20m 16Mi"}, func(*chroma.Chroma) {}
 	cases := map[string]struct {
 		reason string
 		spec   func(*chroma.Chroma)
 		rules  func(*world)
 		want   []string
 	}{
-		"NoBackups":   {reason: "The agent does little.", spec: func(*chroma.Chroma) {}, want: []string{small}},
-		"Backups":     {reason: "A low limit throttles backups.", spec: withBackup, want: []string{"watch 1 64Mi"}},
-		"LargeQuota":  {reason: "The quota has much room.", spec: withBackup, rules: quota("10"), want: []string{"watch 1 64Mi"}},
-		"MediumQuota": {reason: "The agent leaves room for other Pods.", spec: withBackup, rules: quota("4"), want: []string{"watch 500m 64Mi"}},
-		"FullQuota":   {reason: "The rest is for the Pod of a backup.", spec: withBackup, rules: quota("2100m"), want: []string{small}},
-		"Ratio":       {reason: "The limit can be twice the request.", spec: withBackup, rules: limitRange("maxLimitRequestRatio", "cpu", "2"), want: []string{"watch 200m 64Mi"}},
+		"Shortest":    {reason: "Every query goes through the proxy.", spec: plain, want: full},
+		"Backups":     {reason: "Backups need no other size.", spec: withBackup, want: full},
+		"Access":      {reason: "Tokens need no other size.", spec: withAccess, want: full},
+		"LargeQuota":  {reason: "The quota has much room.", spec: withBackup, rules: quota("10"), want: full},
+		"MediumQuota": {reason: "The agent leaves room for other Pods.", spec: withBackup, rules: quota("4"), want: half},
+		"FullQuota":   {reason: "The quota has room for 100m.", spec: plain, rules: quota("1100m"), want: shared},
+		"FullQuotaWithBackups": {
+			reason: "The rest is for the Pod of a backup.", spec: withBackup, rules: quota("2100m"), want: shared,
+		},
+		"FullQuotaWithAccess": {reason: "The quota was made for the proxy.", spec: withAccess, rules: quota("2"), want: half},
+		"Ratio": {
+			reason: "The limit can be twice the request.", spec: plain, want: []string{needed, report},
+			rules: limitRange("maxLimitRequestRatio", "cpu", "2"),
+		},
+		"Minimum": {
+			reason: "The LimitRange refuses small containers.", spec: plain, want: []string{full[0], "report 50m 64Mi"},
+			rules: limitRange("min", "memory", "64Mi"),
+		},
+		"MinimumInSmallQuota": {
+			reason: "A report is worth more than room for others.", spec: plain, want: []string{needed, "report 50m 64Mi"},
+			rules: func(w *world) { limitRange("min", "memory", "64Mi")(w); quota("1150m")(w) },
+		},
+		"MinimumInFullQuota": {
+			reason: "Nothing else fits.", spec: plain, want: []string{needed},
+			rules: func(w *world) { limitRange("min", "memory", "64Mi")(w); quota("1100m")(w) },
+		},
 		"Policy": {
-			reason: "A policy refuses only the higher limit.", spec: withBackup, want: []string{small},
+			reason: "A policy refuses only the higher limit.", spec: plain, want: []string{needed},
 			rules: policy(func(name, cpu string) bool { return name == objects.Watch && cpu != "100m" }),
 		},
-		"Access":          {reason: "The proxy cannot end to report a change.", spec: withAccess, want: []string{proxy, "report 50m 32Mi"}},
-		"AccessMinimum":   {reason: "The LimitRange refuses small containers.", spec: withAccess, rules: limitRange("min", "memory", "64Mi"), want: []string{proxy, "report 1 256Mi"}},
-		"AccessFullQuota": {reason: "The server and its proxy matter more.", spec: withAccess, rules: quota("2"), want: []string{proxy}},
 		"AccessPolicy": {
-			reason: "A policy refuses only the third container.", spec: withAccess, want: []string{proxy},
+			reason: "A policy refuses only the third container.", spec: withAccess, want: []string{needed},
 			rules: policy(func(name, _ string) bool { return name == objects.Report }),
 		},
 	}

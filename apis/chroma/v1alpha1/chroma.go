@@ -102,7 +102,6 @@ type Chroma struct {
 // +kubebuilder:validation:XValidation:rule=`!has(self.backup) || !has(self.storage) || !has(self.storage.keepLog) || self.storage.keepLog`,message="a backup needs Chroma's log to restore the vectors: remove storage.keepLog: false, or remove backup",fieldPath=`.backup`,reason=FieldValueForbidden
 // +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.storage) || !has(self.storage.maxSize)`,message="maxSize is only for mode single-node: remove it",fieldPath=`.storage.maxSize`,reason=FieldValueForbidden
 // +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.exactSearch) || !self.exactSearch`,message="exactSearch is only for mode single-node: remove it",fieldPath=`.exactSearch`,reason=FieldValueForbidden
-// +kubebuilder:validation:XValidation:rule=`self.mode == 'distributed' || !has(self.exactSearch) || !self.exactSearch || has(self.access)`,message="exactSearch needs the agent as the proxy in front of the server: set access, or remove exactSearch",fieldPath=`.exactSearch`,reason=FieldValueForbidden
 // +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.maxMemory)`,message="maxMemory is only for mode single-node: remove it",fieldPath=`.maxMemory`,reason=FieldValueForbidden
 // +kubebuilder:validation:XValidation:rule=`self.mode == 'distributed' || !has(self.maxMemory) || has(self.resources) && has(self.resources.limits) && 'memory' in self.resources.limits`,message="maxMemory needs a limit to start from: set resources.limits.memory",fieldPath=`.maxMemory`,reason=FieldValueForbidden
 type ChromaSpec struct {
@@ -199,7 +198,7 @@ type ChromaSpec struct {
 	Access *Access `json:"access,omitempty"`
 
 	// ExactSearch lets the agent answer a search whose filter has few matches, like the chunks of one file. That is much
-	// faster in a large collection, and such an answer misses no neighbor. It needs access. A change restarts the server.
+	// faster in a large collection, and such an answer misses no neighbor. It needs the agent. A change restarts the server.
 	// +optional
 	ExactSearch bool `json:"exactSearch,omitempty"`
 

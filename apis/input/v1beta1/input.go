@@ -186,8 +186,9 @@ type Agent struct {
 	// +listType=atomic
 	PullSecrets []string `json:"pullSecrets,omitempty"`
 
-	// Resources of the agent while the server runs. Default: 100m CPU and 64Mi memory, as requests and limits. With spec.access, the limits
-	// are 1 CPU and 256Mi. With spec.backup, the limit of CPU is up to 1, if the LimitRanges and quotas of the namespace have room for it.
+	// Resources of the agent's container watch, which is the proxy in front of the server. Default: requests of 100m CPU and 64Mi
+	// memory, and limits of 1 CPU and 256Mi. If the LimitRanges and quotas of the namespace lack the room, the default limits are
+	// lower. The container report needs 50m and 32Mi more. If that does not fit, both containers share these resources.
 	// +optional
 	Resources *AgentResources `json:"resources,omitempty"`
 }

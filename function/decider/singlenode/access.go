@@ -1,11 +1,9 @@
 package singlenode
 
 import (
-	"fmt"
 	"path"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/decider/singlenode/objects"
 	"github.com/function-chroma/function-chroma/function/feature/gateway"
 	"github.com/function-chroma/function-chroma/function/shared/access"
 	"github.com/function-chroma/function-chroma/function/shared/protocol"
@@ -13,8 +11,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
-// With spec.access, the agent is a proxy in front of the server, and checks the tokens of clients. The server listens
-// on localhost only. So without the agent, nobody can reach the server.
+// With spec.access, the agent's proxy checks the tokens of clients. So the function starts no server without the agent.
 
 // withoutAccess says why a new Pod could not control the access. None: it could, or need not.
 func (w world) withoutAccess() finding.Finding {
@@ -49,15 +46,6 @@ func (w world) accessState() finding.Finding {
 	}
 	if failure := w.pod.agentFailure(w.filling, w.Now); failure != "" {
 		return finding.Finding{Reason: finding.AccessNeedsAgent, Detail: failure}
-	}
-	// Without the proxy, the probes do not reach the server.
-	if watch := statusOf(w.pod.Status.ContainerStatuses, objects.Watch); watch != nil && !w.pod.isReady() {
-		if found := findingOf(*watch); watch.State.Running == nil && !found.None() {
-			return finding.Finding{
-				Reason: finding.AccessNeedsAgent,
-				Detail: fmt.Sprintf("The agent does not run (%s).", found.Reason),
-			}
-		}
 	}
 	return finding.Finding{}
 }

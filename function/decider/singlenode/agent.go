@@ -63,9 +63,6 @@ type agentPlan struct {
 func (w world) agent() agentPlan {
 	agent := agentPlan{Agent: w.settings.Agent}
 	agent.Image = workload.AgentImage(w.settings.Agent, w.answers)
-	if w.chroma.Spec.Access != nil {
-		agent.Resources = agent.ProxyResources
-	}
 	return agent
 }
 
@@ -80,8 +77,7 @@ func (a assessment) planAgent(next versioning.Candidate) (agentPlan, chroma.Retr
 		return agentPlan{}, chroma.Retry{}
 	case agent.Image == "":
 		without = "The function does not know its own image."
-	case a.restoreNeedsAgent(), a.chroma.Spec.Access != nil:
-		// Without the agent, the server would start without its data, or open to everyone.
+	case a.needsAgent():
 	case path.Base(failed.Refused) == path.Base(agent.Image) &&
 		a.Now.Sub(failed.Last.Time) < retryAgent: // A webhook can name a mirror.
 		return agentPlan{}, failed
@@ -195,11 +191,14 @@ func (p *serverPod) hasAgent() bool { return objects.AgentOf(p.Pod) != nil }
 
 // agentTrouble says why the server should start without the agent. Empty: it should not.
 func (w world) agentTrouble() string {
-	if w.chroma.Spec.Access != nil || w.restoreNeedsAgent() {
-		return "" // The server would be open to everyone, or lack its data.
+	if w.needsAgent() {
+		return ""
 	}
-	return w.pod.agentFailure(w.filling, w.Now)
+	return cmp.Or(w.pod.agentFailure(w.filling, w.Now), w.pod.proxyFailure(w.Now))
 }
+
+// needsAgent says whether a server without the agent would be open to everyone, or lack its data.
+func (w world) needsAgent() bool { return w.chroma.Spec.Access != nil || w.restoreNeedsAgent() }
 
 // agentFailure says why the agent keeps the server from starting. Empty: it does not.
 func (p *serverPod) agentFailure(filling filling, now time.Time) string {

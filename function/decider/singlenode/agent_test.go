@@ -14,7 +14,6 @@ import (
 	"github.com/function-chroma/function-chroma/function/decider/singlenode/objects"
 	"github.com/function-chroma/function-chroma/function/shared/workload"
 	"github.com/function-chroma/function-chroma/internal/finding"
-	"github.com/function-chroma/function-chroma/internal/settings"
 )
 
 func TestServerWaitsBrieflyForAgent(t *testing.T) {
@@ -103,37 +102,6 @@ func TestLogOfRunningServer(t *testing.T) {
 			a.reread()
 			if got := a.dataFinding(a.volumeStatus(), chroma.Retry{}).Reason; got != tc.want {
 				t.Errorf("\n%s\nwant %s, got %s", tc.reason, tc.want, got)
-			}
-		})
-	}
-}
-
-func TestResourcesOfAgent(t *testing.T) {
-	cases := map[string]struct {
-		reason string
-		input  map[string]any
-		access *chroma.Access
-		want   string // limits of CPU and memory
-	}{
-		"Default":        {reason: "The agent does little.", want: "100m 64Mi"},
-		"Proxy":          {reason: "Every query goes through the agent.", access: &chroma.Access{}, want: "1 256Mi"},
-		"ProxyWithInput": {reason: "The administrator decides.", input: map[string]any{"limits": map[string]any{"cpu": "2", "memory": "1Gi"}}, access: &chroma.Access{}, want: "2 1Gi"},
-	}
-	for name, tc := range cases {
-		t.Run(name, func(t *testing.T) {
-			content := map[string]any{}
-			if tc.input != nil {
-				content["agent"] = map[string]any{"resources": tc.input}
-			}
-			parsed, err := settings.Parse(content, settings.Environment{})
-			if err != nil {
-				t.Fatal(err)
-			}
-			w := worldOf(nil, chroma.ChromaStatus{})
-			w.settings, w.chroma.Spec.Access = parsed, tc.access
-			limits := w.agent().Resources.Limits
-			if got := limits.Cpu().String() + " " + limits.Memory().String(); got != tc.want {
-				t.Errorf("\n%s\nagent(): want the limits %s, got %s", tc.reason, tc.want, got)
 			}
 		})
 	}

@@ -1,7 +1,6 @@
 package singlenode
 
 import (
-	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -10,68 +9,52 @@ import (
 	"github.com/function-chroma/function-chroma/function/decider/singlenode/versioning"
 )
 
-// The agent works better with more than it needs: more CPU for backups, and a container that reports beside the proxy.
-// A Pod gets these only if its namespace affords them, so that they never cost a Pod its agent.
-//
-// One preferred size would be simpler. But in a namespace that affords only a size in between, the next Pod would get a
-// smaller agent.
+// The agent works better with more than it needs: higher limits for the proxy and for backups, and a container that
+// reports. A Pod gets these only if its namespace affords them, so that they never cost a Pod its agent.
 
-// largerAgents returns the agents that are larger than the needed one, the best first.
-func (w world) largerAgents(needed agentPlan) []agentPlan {
-	var out []agentPlan
-	switch {
-	case w.chroma.Spec.Access != nil:
-		// If a LimitRange refuses so small a container, it still allows one like the proxy.
-		for _, resources := range []corev1.ResourceRequirements{needed.ReportResources, needed.Resources} {
-			out = append(out, agentPlan{Agent: needed.Agent, report: &resources})
-		}
-	case w.chroma.Spec.Backup != nil:
-		for _, resources := range needed.BackupResources {
-			larger := needed
-			larger.Resources = resources
-			out = append(out, larger)
-		}
-	}
-	// Each report ends a container, and the kubelet waits longer each time before it starts that container again.
-	if spec := w.chroma.Spec; spec.Access == nil && (spec.MaxMemory != nil || spec.Storage.MaxSize != nil) {
-		reporting := append(slices.Clone(out), needed)
-		for i := range reporting {
-			reporting[i].report = &needed.ReportResources
-		}
-		return append(reporting, out...)
-	}
-	return out
-}
-
-// enlarged returns the best agent that the namespace affords, with room for the Pods of the backups.
+// enlarged returns the agent with the best size that the namespace affords. If no size fits beside the Pods of the
+// backups, the agent stays as it is needed.
 func (a assessment) enlarged(next versioning.Candidate, needed agentPlan) agentPlan {
-	options := a.largerAgents(needed)
-	if len(options) == 0 {
+	templateOf := func(agent agentPlan) corev1.PodTemplateSpec { return a.podTemplate(podPlan{next: &next, agent: agent}) }
+	awaited := a.podsOfBackups(templateOf(needed))
+	var fitting []agentPlan
+	for _, size := range needed.Sizes {
+		agent := needed
+		agent.Resources, agent.report = size.Watch, new(a.rules.AtLeastMinimum(size.Report))
+		if a.rules.Fits(templateOf(agent), templateOf(needed), a.pod.object(), awaited...) {
+			fitting = append(fitting, agent)
+		}
+	}
+	if len(fitting) == 0 {
 		return needed
 	}
-	templateOf := func(agent agentPlan) corev1.PodTemplateSpec { return a.podTemplate(podPlan{next: &next, agent: agent}) }
-	smallest := templateOf(needed)
-	var awaited []corev1.PodTemplateSpec
-	server := backupServerOf(&serverPod{Pod: &corev1.Pod{Spec: smallest.Spec}}, *a.blueprint.spec)
+	smallest := fitting[len(fitting)-1]
+	for _, agent := range fitting {
+		// A quota for a Chroma with tokens has always had to include the largest proxy, so it takes no room from others.
+		if a.chroma.Spec.Access != nil ||
+			a.rules.Affords(templateOf(agent), templateOf(smallest), a.pod.object(), awaited...) {
+			return agent
+		}
+	}
+	return smallest
+}
+
+// podsOfBackups returns the Pods that need room in a quota beside that of the server.
+func (a assessment) podsOfBackups(pod corev1.PodTemplateSpec) (awaited []corev1.PodTemplateSpec) {
+	server := backupServerOf(&serverPod{Pod: &corev1.Pod{Spec: pod.Spec}}, *a.blueprint.spec)
 	if a.chroma.Spec.Backup != nil {
 		awaited = append(awaited, a.backups.Template(server))
 	}
 	if a.continuous.AwaitsPod() {
 		awaited = append(awaited, a.continuous.Template(server, a.rules))
 	}
-	for _, agent := range options {
-		if a.rules.Affords(templateOf(agent), smallest, a.pod.object(), awaited...) {
-			return agent
-		}
-	}
-	return needed
+	return awaited
 }
 
 // refusalsOfLargerAgent is the number of tries that a larger agent adds before a Pod goes without the agent. With
 // spec.access, none does.
 func (w world) refusalsOfLargerAgent() int32 {
-	if agent := w.agent(); agent.Disabled || agent.Unavailable() || w.chroma.Spec.Access != nil ||
-		len(w.largerAgents(agent)) == 0 {
+	if agent := w.settings.Agent; agent.Disabled || agent.Unavailable() || w.chroma.Spec.Access != nil {
 		return 0
 	}
 	return 1

@@ -17,9 +17,9 @@ func (w world) family() corev1.IPFamily {
 }
 
 // listensOnWrongFamily says whether the Pod can never become ready: the kubelet probes its IPv6 address, and its server
-// listens on IPv4. An earlier release created such a Pod, or the Service did not exist yet. The proxy of spec.access
-// listens on both.
+// listens on IPv4. An earlier release created such a Pod, or the Service did not exist yet. The proxy listens on
+// both.
 func (w world) listensOnWrongFamily() bool {
-	return w.family() == corev1.IPv6Protocol && netutils.IsIPv6String(w.pod.Status.PodIP) && w.chroma.Spec.Access == nil &&
+	return w.family() == corev1.IPv6Protocol && netutils.IsIPv6String(w.pod.Status.PodIP) && !objects.HasProxy(w.pod.Pod) &&
 		!w.pod.isReady() && !objects.ListensOnIPv6(w.pod.GetAnnotations()[chroma.AnnotationConfig])
 }

@@ -114,7 +114,7 @@ func (a assessment) outdated() bool {
 // keep the Pod.
 func (a assessment) keep() podPlan {
 	plan := podPlan{ttl: ttlWaiting, server: finding.First(
-		a.pod.mountState(a.answers, a.Now), a.filling.progress, a.accessState(),
+		a.pod.mountState(a.answers, a.Now), a.filling.progress, a.accessState(), a.proxyFinding(),
 		a.unlessUnwritable(a.pod.serverState(a.Now)),
 	)}
 	if plan.server.Reason == finding.PodReady && a.awaitsGrowth() {
@@ -129,7 +129,8 @@ func (a assessment) keep() podPlan {
 		plan.ttl = ttlSettled
 	case a.getsAllEvents():
 		plan.ttl = a.ttlOfFirstScheduling()
-	case plan.server.Reason == finding.PodStarting && a.memory.wasReady(): // The circuit breaker can open unnoticed.
+	case plan.server.Reason == finding.ProxyDown,
+		plan.server.Reason == finding.PodStarting && a.memory.wasReady(): // The circuit breaker can open unnoticed.
 		plan.ttl = ttlChanging
 	}
 	if a.pvc != nil && !pvc.NeverBound(a.pvc) && a.chroma.Spec.Backup != nil {
@@ -315,9 +316,9 @@ func (a assessment) newPod(plan podPlan) *applycorev1.PodApplyConfiguration {
 	}
 	if a.chroma.Spec.Access != nil {
 		pod = objects.WithAccess(pod, *a.chroma.Spec.Access)
-		if a.blueprint.spec.ExactSearch {
-			pod = objects.WithExactSearch(pod)
-		}
+	}
+	if a.blueprint.spec.ExactSearch {
+		pod = objects.WithExactSearch(pod)
 	}
 	pod = objects.WithHistory(pod, a.blueprint.spec.Storage.HistoryOrDefault())
 	if a.continuous.Wanted() {

@@ -105,9 +105,12 @@ func (p *serverPod) endedState() finding.Finding {
 	return finding.New(finding.PodFailed, nil)
 }
 
-// isReady says whether the server is ready. A failing agent makes the Pod unready, but not the server. A lost node
-// makes the Pod unready without another reason.
+// isReady says whether clients can use the server. Another failing container than the proxy makes the Pod unready, but
+// not the server. A lost node makes the Pod unready without another reason.
 func (p *serverPod) isReady() bool {
+	if proxy := p.proxy(); proxy != nil && proxy.State.Running == nil {
+		return false // The server's readiness probe needs three tries to notice it.
+	}
 	server := p.server()
 	return slices.ContainsFunc(p.Status.Conditions, func(c corev1.PodCondition) bool {
 		return c.Type == corev1.PodReady &&

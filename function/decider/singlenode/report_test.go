@@ -10,7 +10,6 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/decider/singlenode/objects"
-	"github.com/function-chroma/function-chroma/function/shared/access"
 	"github.com/function-chroma/function-chroma/internal/settings"
 )
 
@@ -132,7 +131,7 @@ func TestProtectionIsPromisedOnlyIfTrue(t *testing.T) {
 		"DamagedCopyOfEarlierPod": {reason: "A repair or a restore has followed.", report: checked, change: damagedCopy(1), want: "True Intact", promised: true},
 		"ProxyAlone": {
 			reason: "The proxy cannot end to report a change.", report: checked, want: "True Intact", promised: true, says: "only after its next start",
-			change: func(a *assessment) { a.pod.Spec.Volumes = []corev1.Volume{{Name: access.VolumeTokens}} },
+			change: func(a *assessment) { a.pod.Spec.Containers = append(a.pod.Spec.Containers, proxyContainer()) },
 		},
 		"ReportBesideProxy": {
 			reason: "The latest report counts.", report: checked, want: "False LogIncomplete",

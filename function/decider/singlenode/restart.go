@@ -36,7 +36,7 @@ func (a assessment) restartForAgent(plan podPlan) podPlan {
 			plan.repair = "The function cannot restart the server yet. " + why
 		}
 	}
-	return plan
+	return a.restartForProxy(plan)
 }
 
 // restart changes a plan that keeps the Pod, if the next Pod can start with the agent. While the function refuses the

@@ -60,6 +60,18 @@ func (r Rules) WithPods(awaited ...corev1.PodTemplateSpec) Rules {
 // Affords says whether the rules allow a Pod that is larger than needed. The surplus may take a quarter of what a quota has left beside the
 // needed Pod and the awaited ones. So the quota keeps room for other Pods that are being replaced.
 func (r Rules) Affords(larger, needed corev1.PodTemplateSpec, replaced *corev1.Pod, awaited ...corev1.PodTemplateSpec) bool {
+	return r.hasRoom(4, larger, needed, replaced, awaited)
+}
+
+// Fits is like Affords, but the surplus may take all that a quota has left.
+func (r Rules) Fits(larger, needed corev1.PodTemplateSpec, replaced *corev1.Pod, awaited ...corev1.PodTemplateSpec) bool {
+	return r.hasRoom(1, larger, needed, replaced, awaited)
+}
+
+// hasRoom says whether the rules allow the larger Pod, and the quotas have room for a multiple of its surplus.
+func (r Rules) hasRoom(
+	times int, larger, needed corev1.PodTemplateSpec, replaced *corev1.Pod, awaited []corev1.PodTemplateSpec,
+) bool {
 	if r.Judge(larger, replaced).Message != "" {
 		return false
 	}
@@ -75,7 +87,7 @@ func (r Rules) Affords(larger, needed corev1.PodTemplateSpec, replaced *corev1.P
 			total = quota.Add(total, counted(template))
 		}
 		surplus := quota.RemoveZeros(quota.SubtractWithNonNegativeResult(counted(larger), counted(needed)))
-		for range 4 {
+		for range times {
 			total = quota.Add(total, surplus)
 		}
 		if fits, _ := quota.LessThanOrEqual(quota.Mask(total, quota.ResourceNames(surplus)), of.Status.Hard); !fits {

@@ -122,3 +122,25 @@ func aboveMax(most corev1.ResourceList, name corev1.ResourceName, requests, limi
 	}
 	return ""
 }
+
+// AtLeastMinimum raises the requests and limits that are below the minimum of a LimitRange for containers.
+func (r Rules) AtLeastMinimum(resources corev1.ResourceRequirements) corev1.ResourceRequirements {
+	out := *resources.DeepCopy()
+	for _, limits := range r.Limits {
+		for _, item := range limits.Spec.Limits {
+			if item.Type == corev1.LimitTypeContainer {
+				raise(out.Requests, item.Min)
+				raise(out.Limits, item.Min)
+			}
+		}
+	}
+	return out
+}
+
+func raise(list, least corev1.ResourceList) {
+	for name, quantity := range list {
+		if quantity.Cmp(least[name]) < 0 {
+			list[name] = least[name]
+		}
+	}
+}

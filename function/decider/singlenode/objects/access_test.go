@@ -47,8 +47,8 @@ func TestWithAccess(t *testing.T) {
 			want: &chroma.Access{TokensSecret: spec.TokensSecret, TLSSecret: spec.TLSSecret, LimitedTokensSecret: &chroma.SecretReference{Name: "demo-limited-tokens"}},
 		},
 		"Probes": {
-			reason: "The probes go through the agent.", want: []corev1.URIScheme{"HTTPS", "HTTPS", "HTTPS"},
-			got: []corev1.URIScheme{server.StartupProbe.HTTPGet.Scheme, server.ReadinessProbe.HTTPGet.Scheme, server.LivenessProbe.HTTPGet.Scheme},
+			reason: "The probes go through the agent.", want: []corev1.URIScheme{"HTTPS", "HTTPS"},
+			got: []corev1.URIScheme{server.StartupProbe.HTTPGet.Scheme, server.ReadinessProbe.HTTPGet.Scheme},
 		},
 	}
 	for name, tc := range cases {

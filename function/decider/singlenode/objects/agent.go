@@ -18,11 +18,10 @@ import (
 const (
 	// Prepare is the init container that checks and repairs the volume before the server starts.
 	Prepare = "prepare"
-	// Watch keeps Chroma's log while the server runs. It is no sidecar, because the kubelet starts the server up to a
-	// second after a sidecar.
+	// Watch is the proxy, and keeps Chroma's log while the server runs. It is no sidecar, because the kubelet starts the
+	// server up to a second after a sidecar.
 	Watch = "watch"
-	// Report ends to report a changed status of the volume. Only a Pod whose Watch must not end has it: the proxy, or
-	// one that follows a growing volume.
+	// Report ends to report a changed status of the volume, because the proxy must not end for that.
 	Report = "report"
 )
 
@@ -32,7 +31,7 @@ func WithAgent(
 	agent settings.Agent,
 	args arguments.Prepare,
 ) *applycorev1.PodApplyConfiguration {
-	server := pod.Spec.Containers[0]
+	server := &pod.Spec.Containers[0]
 	container := func(name string, command arguments.Command) *applycorev1.ContainerApplyConfiguration {
 		return applycorev1.Container().
 			WithName(name).
@@ -53,7 +52,7 @@ func WithAgent(
 	}
 	prepare := container(Prepare, &args).WithEnv(environment...)
 	prepare.Resources = server.Resources // It ends before the server starts, so the Pod needs no more than without it.
-	watch := container(Watch, &arguments.Watch{Folder: DataPath}).
+	watch := container(Watch, &arguments.Watch{Folder: DataPath, Server: "http://" + hiddenAddress + ":" + hiddenPort}).
 		WithEnv(environment...).
 		WithPorts(
 			applycorev1.ContainerPort().WithName(workload.AgentPortName).
@@ -61,6 +60,7 @@ func WithAgent(
 				WithContainerPort(workload.AgentPort),
 		).
 		WithResources(workload.Resources(agent.Resources.Requests, agent.Resources.Limits))
+	putBehindProxy(server, watch)
 	// Watch must see the process of the server to raise its limit of open files.
 	pod.Spec.WithInitContainers(prepare).WithContainers(watch).WithShareProcessNamespace(true)
 	pod.WithAnnotations(map[string]string{chroma.AnnotationWantedAgent: agent.Image})
@@ -92,29 +92,20 @@ func withWatch(
 	return pod
 }
 
-// WithReport adds the container Report to a Pod with the agent. It runs the command of Watch, because an older agent
-// fails with an unknown command. Such an agent ignores --report, and the other flags leave it nothing to do.
+// WithReport adds the container Report to a Pod with the agent. It gets the status from Watch, over a socket in /tmp.
 func WithReport(
 	pod *applycorev1.PodApplyConfiguration,
 	needs corev1.ResourceRequirements,
 ) *applycorev1.PodApplyConfiguration {
 	prepare := pod.Spec.InitContainers[0]
-	// The proxy never ends for a report.
-	pod = withWatch(pod, func(watch *arguments.Watch) { watch.Reported = watch.Tokens == "" })
 	pod.Spec.WithContainers(applycorev1.Container().
 		WithName(Report).
 		WithImage(*prepare.Image).
 		WithCommand(workload.AgentProgram).
-		WithArgs(
-			arguments.Write(
-				&arguments.Watch{Report: DataPath, Folder: "/none", Address: "127.0.0.1:0", Backups: "127.0.0.1:0"},
-			)...).
+		WithArgs(arguments.Write(&arguments.Report{})...).
 		WithSecurityContext(prepare.SecurityContext).
 		WithResources(workload.Resources(needs.Requests, needs.Limits)).
-		WithVolumeMounts(
-			applycorev1.VolumeMount().WithName(volumeData).WithMountPath(DataPath).WithReadOnly(true),
-			applycorev1.VolumeMount().WithName(workload.VolumeTmp).WithMountPath("/tmp"),
-		))
+		WithVolumeMounts(applycorev1.VolumeMount().WithName(workload.VolumeTmp).WithMountPath("/tmp")))
 	return pod
 }
 

@@ -1,6 +1,7 @@
 package objects
 
 import (
+	"math"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -96,6 +97,7 @@ func TestPodHasWhatChromaNeeds(t *testing.T) {
 	pod := asPod(t, testChroma(nil), testSecurity())
 	container := pod.Spec.Containers[0]
 	no := false
+	alone := Pod(testChroma(nil), testImage, chroma.ProductChroma, testSecurity()).Spec.Containers[0]
 	cases := map[string]struct {
 		reason    string
 		got, want any
@@ -104,11 +106,21 @@ func TestPodHasWhatChromaNeeds(t *testing.T) {
 		"Token":        {reason: "The server does not use the API server.", got: pod.Spec.AutomountServiceAccountToken, want: &no},
 		"Command":      {reason: "The image's own entrypoint (dumb-init, chroma) passes SIGTERM on.", got: container.Command, want: []string(nil)},
 		"Arguments":    {reason: "The image's own arguments, kept.", got: container.Args, want: []string{"run", "/config.yaml"}},
-		"Environment":  {reason: "CHROMA_* variables override the configuration file.", got: container.Env, want: []corev1.EnvVar(nil)},
+		"Hidden": {reason: "Only the proxy can reach the server.", got: container.Env, want: []corev1.EnvVar{
+			{Name: "CHROMA_LISTEN_ADDRESS", Value: "127.0.0.1"}, {Name: "CHROMA_PORT", Value: "8002"},
+		}},
+		"Proxy": {reason: "It needs no tokens.", got: pod.Spec.Containers[1].Args,
+			want: []string{"watch", "--folder=/data", "--server=http://127.0.0.1:8002"}},
+		"Environment": {reason: "Without the agent, the server has the port of its configuration file.", got: len(alone.Env), want: 0},
+		"ProbesAlone": {reason: "Without the agent, only the kubelet ends a server that hangs.",
+			got: []int32{*alone.StartupProbe.FailureThreshold, *alone.LivenessProbe.FailureThreshold}, want: []int32{600, 6}},
+		"NoKill": {reason: "The probes also fail while the proxy is down.",
+			got:  []any{container.LivenessProbe == nil, container.StartupProbe.FailureThreshold, pod.Spec.Containers[1].StartupProbe.FailureThreshold},
+			want: []any{true, int32(math.MaxInt32), int32(math.MaxInt32)}},
 		"Processes": {reason: "The agent raises the server's limit of open files.",
 			got: pod.Spec.ShareProcessNamespace, want: new(true)},
 		"Probes": {reason: "The image has no curl: the probes are HTTP.",
-			got:  []string{container.StartupProbe.HTTPGet.Path, container.ReadinessProbe.HTTPGet.Path, container.LivenessProbe.HTTPGet.Path},
+			got:  []string{container.StartupProbe.HTTPGet.Path, container.ReadinessProbe.HTTPGet.Path, *alone.LivenessProbe.HTTPGet.Path},
 			want: []string{"/api/v2/heartbeat", "/api/v2/heartbeat", "/api/v2/heartbeat"}},
 		"Grace": {reason: "A server that finishes its requests needs at least 30 seconds.", got: *pod.Spec.TerminationGracePeriodSeconds >= 30, want: true},
 		"Tmp": {reason: "Without a writable /tmp every write fails, although the heartbeat succeeds.",

@@ -43,7 +43,7 @@ func (s Server) Decide(in feature.Input, answers map[string]reconcile.Found) fea
 	switch {
 	case s.keepsAgent() && next == "":
 		return feature.Result{}
-	case s.keepsAgent() && differs(s.Pod, next):
+	case s.keepsAgent() && (objects.HasEarlierAgent(s.Pod) || differs(s.Pod, next)):
 		found = finding.New(finding.AgentOutdated, nil)
 	case !in.Previous.Exists():
 		return feature.Result{}

@@ -22,11 +22,16 @@ func TestOnlyAnotherAgentNeedsRestart(t *testing.T) {
 	pod := func(sent, admitted string) *corev1.Pod {
 		return &corev1.Pod{
 			Annotations: map[string]string{chroma.AnnotationWantedAgent: sent},
-			Spec:        corev1.PodSpec{InitContainers: []corev1.Container{{Name: objects.Prepare, Image: admitted}}},
+			Spec: corev1.PodSpec{
+				InitContainers: []corev1.Container{{Name: objects.Prepare, Image: admitted}},
+				Containers:     []corev1.Container{{Name: objects.Watch, StartupProbe: &corev1.Probe{}}},
+			},
 		}
 	}
 	stopping := pod(old, old)
 	stopping.DeletionTimestamp = &metav1.Time{}
+	withoutProxy := pod(next, next)
+	withoutProxy.Spec.Containers[0].StartupProbe = nil
 	upgraded := settings.Agent{Image: next}
 	cases := map[string]struct {
 		server Server
@@ -35,6 +40,7 @@ func TestOnlyAnotherAgentNeedsRestart(t *testing.T) {
 	}{
 		"Same":                 {Server{pod(next, next), upgraded}, current},
 		"Other":                {Server{pod(old, old), upgraded}, pending},
+		"SameWithoutProxy":     {Server{withoutProxy, upgraded}, pending},
 		"Mirror":               {Server{pod(next, mirror+":rebuilt"), upgraded}, current},
 		"OtherInMirror":        {Server{pod(old, mirror+digest), upgraded}, pending},
 		"ReleasedPod":          {Server{pod("", old), upgraded}, pending},
