@@ -24,7 +24,8 @@ import (
 // CLI has the commands of the agent.
 type CLI struct {
 	Prepare   prepare.Prepare  `cmd:"" help:"Prepare the volume for the next server. An init container runs this command."`
-	Watch     watch.Watch      `cmd:"" help:"Keep the log of a running server, and answer the plugin. This command runs beside the server."`
+	Watch     watch.Watch      `cmd:"" help:"Be the proxy of a running server, keep its log, and answer the plugin. This command runs beside the server."`
+	Report    watch.Report     `cmd:"" help:"Pass a changed status of the volume to the function. This command runs beside watch."`
 	Gateway   proxy.Gateway    `cmd:"" help:"Hold the requests of clients while the server restarts. A Deployment runs this command."`
 	Proxy     proxy.Proxy      `cmd:"" help:"Check the tokens of clients. This command runs beside each frontend of a distributed Chroma."`
 	Backup    backup.Backup    `cmd:"" help:"Back up the database of a running server with restic. A CronJob runs this command."`

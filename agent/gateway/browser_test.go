@@ -64,7 +64,7 @@ func TestPageGetsWhatProgramGets(t *testing.T) {
 			chroma := server.Start(t, server.Require(t, release), server.Options{Volume: t.TempDir(), Overlay: test.config})
 			direct, _ := url.Parse(chroma.URL)
 			listener := listen(t, "127.0.0.1:0")
-			go proxy.Server{}.Serve(t.Context(), listener, proxy.New(direct, tokens(t), nil))
+			go proxy.Server{}.Serve(t.Context(), listener, proxy.New(direct, proxy.Node{Tokens: tokens(t)}))
 			proxy := "http://" + listener.Addr().String()
 			ways := map[string]string{"Proxy": proxy, "Gateway": start(t, listener.Addr().String(), time.Second).url}
 			check := func(what, token, path, body string, byWay map[string]int, status int) {

@@ -13,7 +13,6 @@ import (
 	"github.com/function-chroma/function-chroma/agent/proxy/buffer"
 	"github.com/function-chroma/function-chroma/agent/proxy/cors"
 	"github.com/function-chroma/function-chroma/agent/proxy/harm"
-	"github.com/function-chroma/function-chroma/agent/proxy/overlap"
 	"github.com/function-chroma/function-chroma/agent/proxy/share"
 )
 
@@ -34,9 +33,6 @@ const (
 	// mostToServer are the requests that the server works on. Its agent accepts 1,000 connections from all gateways.
 	mostToServer = 100
 )
-
-// mostAttempts of a read that overlaps with writes. A gateway cannot stop the writes that pass through the other gateways.
-const mostAttempts = 20
 
 // Options of a gateway.
 type Options struct {
@@ -83,10 +79,8 @@ func New(ctx context.Context, options Options) *Gateway {
 	if options.Distributed {
 		kind = harm.Distributed
 	}
-	if options.Tokens == nil { // Otherwise the proxy beside the server does both.
-		if transport = proxy.NoticingEnds(transport); kind == harm.SingleNode {
-			transport = overlap.NewTransport(transport, proxy.UseOf, mostAttempts)
-		}
+	if options.Tokens == nil { // The server can then run without the proxy, which would notice its end.
+		transport = proxy.NoticingEnds(transport)
 	}
 	h := &holder{
 		transport: transport, server: server, timeout: options.HoldTimeout, distributed: options.Distributed,

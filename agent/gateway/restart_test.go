@@ -63,7 +63,7 @@ func TestRestartsFailNoRequest(t *testing.T) {
 				ctx, stopAgent := context.WithCancel(t.Context())
 				agent := sync.WaitGroup{}
 				if test.withAgent {
-					listener, handler := listen(t, address), proxy.New(&url.URL{Scheme: "http", Host: hidden}, tokens(t), nil)
+					listener, handler := listen(t, address), proxy.New(&url.URL{Scheme: "http", Host: hidden}, proxy.Node{Tokens: tokens(t)})
 					agent.Go(func() { proxy.Server{}.Serve(ctx, listener, handler) })
 				}
 				_, text, _ := net.SplitHostPort(hidden)

@@ -68,7 +68,7 @@ func startChroma(t *testing.T, version string) chroma {
 	secured := httptest.NewTLSServer(nil)
 	defer secured.Close()
 	for suffix, certificate := range map[string]string{"": "", "WithTLS": mounted.Certificate(t, secured.TLS.Certificates[0])} {
-		gateway("Gateway"+suffix, certificate, serve("Proxy"+suffix, certificate, proxy.New(direct, known, owners)), known)
+		gateway("Gateway"+suffix, certificate, serve("Proxy"+suffix, certificate, proxy.New(direct, proxy.Node{Tokens: known, Owners: owners})), known)
 	}
 	gateway("GatewayAlone", "", direct, nil)
 	return c

@@ -17,6 +17,7 @@ import (
 
 	"github.com/prometheus/procfs"
 	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/utils/ptr"
 
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 )
@@ -30,7 +31,11 @@ type Raiser struct {
 	Folder string
 
 	limit, memory atomic.Int64
+	processes     atomic.Pointer[[]int]
 }
+
+// Processes returns the IDs of the server's processes. Empty: the agent sees none.
+func (r *Raiser) Processes() []int { return ptr.Deref(r.processes.Load(), nil) }
 
 // Limit returns how many files the server may open. 0: the agent has not seen the process of a server.
 func (r *Raiser) Limit() int64 { return r.limit.Load() }
@@ -52,8 +57,7 @@ func (r *Raiser) Run(ctx context.Context, log func(error)) {
 	if err := hide(); err != nil {
 		log(fmt.Errorf("cannot hide the agent's Secrets from the server: %w", err))
 	}
-	var servers []int
-	wait.Until(func() { servers = r.raiseAll(servers, log) }, interval, ctx.Done())
+	wait.Until(func() { r.processes.Store(new(r.raiseAll(r.Processes(), log))) }, interval, ctx.Done())
 }
 
 // raiseAll returns the processes that it has found. It does not list the files of known ones, which can have thousands.

@@ -59,7 +59,7 @@ func TestManyConnections(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				ctx, stop := context.WithCancel(t.Context())
 				listener, ended := make(pipeListener), make(chan error)
-				go func() { ended <- Server{}.Serve(ctx, listener, New(&url.URL{}, tokensIn(tokens), nil)) }()
+				go func() { ended <- Server{}.Serve(ctx, listener, New(&url.URL{}, Node{Tokens: tokensIn(tokens)})) }()
 				defer func() { stop(); <-ended }()
 				began, others := time.Now(), atomic.Int64{}
 				for range test.others {

@@ -24,7 +24,7 @@ func NoticingEnds(transport http.RoundTripper) http.RoundTripper { return endNot
 type endNoticer struct{ next http.RoundTripper }
 
 func (n endNoticer) RoundTrip(request *http.Request) (*http.Response, error) {
-	if called := callOf(request.Method, request.URL.EscapedPath()); called.reach != reachRecords || called.effect != Reads {
+	if called := callIn(request); called.reach != reachRecords || called.effect != Reads {
 		return n.next.RoundTrip(request) //nolint:wrapcheck // The caller looks at it.
 	}
 	var mutex sync.Mutex

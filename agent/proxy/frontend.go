@@ -20,8 +20,7 @@ const longestLookup = 10 * time.Second
 // frontend who owns a collection.
 func NewForFrontend(frontend *url.URL, tokens *Tokens, observers ...func(Request)) http.Handler {
 	client := &http.Client{Transport: NewTransport(&net.Dialer{}), Timeout: longestLookup}
-	transport := NoticingEnds(NewTransport(&net.Dialer{}))
-	return newProxy(frontend, harm.Distributed, transport, tokens, func(expected token.Scope) FindOwners {
+	find := func(expected token.Scope) FindOwners {
 		return func(ctx context.Context, id string, found func(id, tenant, database string)) error {
 			if id == "" {
 				return nil // The API cannot list the collections of all tenants.
@@ -30,7 +29,11 @@ func NewForFrontend(frontend *url.URL, tokens *Tokens, observers ...func(Request
 				url.PathEscape(expected.Tenant), url.PathEscape(expected.Database), url.PathEscape(id))
 			return lookUp(ctx, client, address, found)
 		}
-	}, observers)
+	}
+	return newProxy(frontend, backend{
+		kind: harm.Distributed, transport: NoticingEnds(NewTransport(&net.Dialer{})), find: find,
+		refusal: func() error { return nil },
+	}, tokens, observers)
 }
 
 // lookUp reports the owner that the answer names, not the one that the request expects.

@@ -95,7 +95,7 @@ func (g gate) ServeHTTP(response http.ResponseWriter, request *http.Request) {
 // serve a request, and describe it.
 func (g gate) serve(response http.ResponseWriter, request *http.Request, isProbe bool, seen *Request) {
 	path := request.URL.EscapedPath()
-	called := callOf(request.Method, path)
+	request, called := classify(request)
 	client, found := token.Client{}, true
 	if g.tokens != nil {
 		if g.tokens.revokeIfAsked(request) {

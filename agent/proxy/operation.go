@@ -1,6 +1,7 @@
 package proxy
 
 import (
+	"context"
 	"net/http"
 	"net/url"
 	"slices"
@@ -8,7 +9,6 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/function-chroma/function-chroma/agent/proxy/overlap"
 	"github.com/function-chroma/function-chroma/internal/token"
 )
 
@@ -61,6 +61,8 @@ type call struct {
 	scope token.Scope
 	// collection is an ID or a name, still escaped.
 	collection string
+	// records is the ID of the collection whose records the call reads or writes, in the form that Chroma returns.
+	records string
 }
 
 // collectionID in the form that Chroma returns. Chroma also reads other forms, for example without hyphens.
@@ -70,37 +72,37 @@ func (c call) collectionID() (_ string, valid bool) {
 	return id.String(), err == nil
 }
 
-// UseOf a collection's records by a request.
-func UseOf(request *http.Request) overlap.Use {
-	called := callOf(request.Method, request.URL.EscapedPath())
-	switch id, valid := called.collectionID(); {
-	case called.reach != reachRecords || !valid:
-		return overlap.Use{}
-	case called.effect == Reads:
-		return overlap.Use{Kind: overlap.Read, Collection: id}
-	default:
-		return overlap.Use{Kind: overlap.Write, Collection: id}
-	}
+// A classified request has its call in its context, so that no later step searches the routes again.
+type classified struct {
+	call
+
+	method, path, rawPath string
 }
 
-// searchedBy returns the ID of the collection that a request searches with query. Empty: it is another request.
-func searchedBy(request *http.Request) string {
+type classifiedKey struct{}
+
+// classify a request.
+func classify(request *http.Request) (*http.Request, call) {
 	called := callOf(request.Method, request.URL.EscapedPath())
-	if id, valid := called.collectionID(); valid && called.name == "collection_query" {
-		return id
+	known := &classified{call: called, method: request.Method, path: request.URL.Path, rawPath: request.URL.RawPath}
+	return request.WithContext(context.WithValue(request.Context(), classifiedKey{}, known)), called
+}
+
+// callIn a request. A request that the agent makes itself can have the context of another one, like the get of an
+// exact search.
+func callIn(request *http.Request) call {
+	if known, found := request.Context().Value(classifiedKey{}).(*classified); found &&
+		known.method == request.Method && known.path == request.URL.Path && known.rawPath == request.URL.RawPath {
+		return known.call
 	}
-	return ""
+	return callOf(request.Method, request.URL.EscapedPath())
 }
 
 // EffectOf a request.
-func EffectOf(request *http.Request) Effect {
-	return callOf(request.Method, request.URL.EscapedPath()).effect
-}
+func EffectOf(request *http.Request) Effect { return callIn(request).effect }
 
 // OperationOf returns the name of a request in Chroma's OpenAPI document.
-func OperationOf(request *http.Request) string {
-	return callOf(request.Method, request.URL.EscapedPath()).name
-}
+func OperationOf(request *http.Request) string { return callIn(request).name }
 
 // callOf a request. A route that is not known can change all data. Chroma compares the path as the client sent it, and decodes only the
 // parameters. So the path here must be the escaped one.
@@ -121,9 +123,10 @@ func callOf(method, path string) call {
 	return call{operation: unknown}
 }
 
+// matches an empty parameter too, except at the end of the path. Chroma serves a collection with an empty tenant.
 func (r *route) matches(path []string) bool {
 	return slices.EqualFunc(r.segments, path, func(wanted, segment string) bool {
-		return wanted == segment || strings.HasPrefix(wanted, "{") && segment != ""
+		return wanted == segment || strings.HasPrefix(wanted, "{") && path[len(path)-1] != ""
 	})
 }
 
@@ -139,6 +142,9 @@ func (r *route) call(path []string) call {
 		case "{collection_id}":
 			found.collection = path[i]
 		}
+	}
+	if id, valid := found.collectionID(); valid && r.reach == reachRecords {
+		found.records = id
 	}
 	return found
 }

@@ -45,7 +45,7 @@ func playProvisioning(s *shared) {
 		"crowd":   "{token: crowd, tenant: crowd, database: shop}",
 	}), func(err error) { s.Error(err) })
 	listener := httptest.NewUnstartedServer(nil).Listener
-	go Server{}.Serve(s.Context(), listener, New(target, tokens, nil))
+	go Server{}.Serve(s.Context(), listener, New(target, Node{Tokens: tokens}))
 	send := func(client string, p place, header ...string) (got answer) {
 		request, _ := http.NewRequestWithContext(s.Context(), http.MethodGet, "http://"+listener.Addr().String()+p.path(), nil)
 		for _, name := range append(header, "X-Chroma-Token") {

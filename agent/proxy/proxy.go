@@ -1,5 +1,6 @@
-// Package proxy is the proxy in front of a Chroma server. Chroma 1.x has no authentication: the server listens on localhost only, and the
-// proxy lets clients with a token through, to the data that their token opens. The gateway uses its server, its gate and its transport.
+// Package proxy stands in front of a Chroma server, which listens on localhost only. It confirms each write, refuses
+// what would break the server, and repeats a read that a write has made fail. Chroma 1.x has no authentication, so the
+// proxy also checks tokens, if the Chroma has any. The gateway uses its server, its gate and its transport.
 package proxy
 
 import (
@@ -12,14 +13,12 @@ import (
 	"net/http"
 	"net/http/httputil"
 	"net/url"
-	"regexp"
 	"strconv"
 
+	"github.com/function-chroma/function-chroma/agent/fault"
 	"github.com/function-chroma/function-chroma/agent/provision"
 	"github.com/function-chroma/function-chroma/agent/proxy/cors"
-	"github.com/function-chroma/function-chroma/agent/proxy/exact"
 	"github.com/function-chroma/function-chroma/agent/proxy/harm"
-	"github.com/function-chroma/function-chroma/agent/proxy/overlap"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/token"
 )
@@ -32,32 +31,20 @@ const (
 	HeaderEnded = "X-Chroma-Ended"
 )
 
-// mostAttempts of a read that overlaps with writes. The proxy sees all writes, so the second one normally succeeds.
-const mostAttempts = 3
-
-// New returns a proxy for a single node. It tells the observers about each request.
-func New(server *url.URL, tokens *Tokens, find FindOwners, observers ...func(Request)) http.Handler {
-	return NewWithSearcher(server, tokens, find, nil, observers...)
+// A backend has what differs between a single node and a frontend of distributed Chroma.
+type backend struct {
+	kind      harm.Server
+	transport http.RoundTripper
+	// find returns how to find the owner of a collection that a request expects in a database.
+	find func(expected token.Scope) FindOwners
+	// refusal returns the fault.Error that a write would get now, or nil.
+	refusal func() error
 }
 
-// NewWithSearcher is New with a searcher for filters with few matches. It can be nil.
-func NewWithSearcher(
-	server *url.URL, tokens *Tokens, find FindOwners, searcher *exact.Searcher, observers ...func(Request),
-) http.Handler {
-	transport := http.RoundTripper(overlap.NewTransport(NoticingEnds(NewTransport(&net.Dialer{})), UseOf, mostAttempts))
-	if searcher != nil { // It sees only requests that a token permits, and reads only their collection.
-		transport = searcher.Before(transport, searchedBy)
-	}
-	return newProxy(server, harm.SingleNode, transport, tokens, func(token.Scope) FindOwners { return find }, observers)
-}
-
-func newProxy(
-	server *url.URL, kind harm.Server, transport http.RoundTripper,
-	tokens *Tokens, find func(token.Scope) FindOwners, observers []func(Request),
-) http.Handler {
+func newProxy(server *url.URL, to backend, tokens *Tokens, observers []func(Request)) http.Handler {
 	p := handler{
-		forward: NewForwarder(server, kind, transport, refuseUnanswered, authorization, v1alpha1.TokenHeader),
-		owners:  newOwners(), find: find, tokens: tokens, provisioner: provision.New(server, NewTransport(&net.Dialer{})),
+		backend: to, owners: newOwners(), tokens: tokens, provisioner: provision.New(server, to.transport),
+		forward: NewForwarder(server, to.kind, to.transport, refuseUnanswered, authorization, v1alpha1.TokenHeader),
 	}
 	return ForBrowsers(server, gate{tokens: tokens, observers: observers, authenticated: p.serve, anonymous: p.forward})
 }
@@ -77,6 +64,10 @@ const MessageEnded = "The Chroma server crashed or was killed while it worked on
 	"for example if it reads more records than fit into the server's memory. Run kubectl chroma status before you send it again."
 
 func refuseUnanswered(response http.ResponseWriter, err error) {
+	if refused, isFault := errors.AsType[fault.Error](err); isFault {
+		Refuse(response, refused.HTTPStatus(), refused.Error())
+		return
+	}
 	message := "The connection to the Chroma server ended before its answer. If this was a write, check whether it took effect."
 	switch {
 	case errors.Is(err, ErrEnded):
@@ -90,10 +81,10 @@ func refuseUnanswered(response http.ResponseWriter, err error) {
 }
 
 type handler struct {
-	forward *httputil.ReverseProxy
-	owners  *owners
-	// find returns how to find the owner of a collection that a request expects in a database.
-	find        func(expected token.Scope) FindOwners
+	backend
+
+	forward     *httputil.ReverseProxy
+	owners      *owners
 	tokens      *Tokens
 	provisioner *provision.Provisioner
 }
@@ -112,7 +103,9 @@ func (p handler) serve(response http.ResponseWriter, request *http.Request, clie
 	case permission == allowedForOwnDatabase:
 		p.serveOwnDatabase(response, request, client.Scope, called)
 	case permission == allowedIfExisting:
-		p.serveExisting(response, request, client)
+		p.serveExisting(response, request, http.StatusForbidden, readOnly(client))
+	case called.name == "create_collection":
+		p.serveCreation(response, request)
 	case called.name == "get_user_identity" && client.Limited():
 		p.replacing(http.StatusOK, http.StatusOK, identityOf(client)).ServeHTTP(response, request)
 	case called.name == "delete_database", called.name == "reset":
@@ -140,39 +133,13 @@ func (p handler) serveIfOwned(response http.ResponseWriter, request *http.Reques
 	}
 }
 
-// largestCreation of a collection that the proxy reads. Its schema has a few kilobytes.
-const largestCreation = 128 << 10
-
-// collectionName is wider than Chroma's rule, but no such name can be another part of a path.
-var collectionName = regexp.MustCompile(`^[a-zA-Z0-9][a-zA-Z0-9._-]*$`)
-
-// serveExisting turns get_or_create into a GET. The server never sees the body, so it cannot create or change a collection.
-func (p handler) serveExisting(response http.ResponseWriter, request *http.Request, client token.Client) {
-	var creation struct {
-		Name        string `json:"name"`
-		GetOrCreate bool   `json:"get_or_create"` //nolint:tagliatelle // It is Chroma's name.
-	}
-	body, err := io.ReadAll(http.MaxBytesReader(response, request.Body, largestCreation))
-	if _, isLarge := errors.AsType[*http.MaxBytesError](err); isLarge {
-		Refuse(response, http.StatusForbidden, fmt.Sprintf("%s With this token, get_or_create_collection can send at most %d KiB. Use get_collection.",
-			readOnly(client), largestCreation>>10))
+// serveCreation lets applications start during a fault, because most open their collections with get_or_create.
+func (p handler) serveCreation(response http.ResponseWriter, request *http.Request) {
+	if refused, isFault := errors.AsType[fault.Error](p.refusal()); isFault {
+		p.serveExisting(response, request, refused.HTTPStatus(), refused.Error())
 		return
 	}
-	if err != nil || json.Unmarshal(body, &creation) != nil || !creation.GetOrCreate || !collectionName.MatchString(creation.Name) {
-		Refuse(response, http.StatusForbidden, readOnly(client))
-		return
-	}
-	get := request.Clone(request.Context())
-	get.Method, get.Body, get.ContentLength, get.TransferEncoding = http.MethodGet, http.NoBody, 0, nil
-	get.URL = &url.URL{Path: request.URL.Path + "/" + creation.Name, RawPath: request.URL.EscapedPath() + "/" + creation.Name}
-	get.Header.Del("Expect")
-	missing := errorBody(http.StatusForbidden, fmt.Sprintf("Collection [%s] does not exist. %s", creation.Name, readOnly(client)))
-	forward := p.replacing(http.StatusNotFound, http.StatusForbidden, missing)
-	forward.ErrorHandler = func(response http.ResponseWriter, request *http.Request, err error) {
-		response.Header().Set(HeaderUnchanged, "true") // To a gateway, this request is a write whose body was read.
-		p.forward.ErrorHandler(response, request, err)
-	}
-	forward.ServeHTTP(response, get)
+	p.forward.ServeHTTP(response, request)
 }
 
 // replacing forwards a request, and replaces a response with one status. The server's headers for browsers stay.

@@ -199,7 +199,7 @@ func serveWith(t testing.TB, chroma, tokens, certificate string, observers ...fu
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { listener.Close() })
-	go Server{Certificate: certificate}.Serve(t.Context(), listener, New(target, tokensIn(tokens), nil, observers...))
+	go Server{Certificate: certificate}.Serve(t.Context(), listener, New(target, Node{Tokens: tokensIn(tokens)}, observers...))
 	return listener.Addr().String()
 }
 

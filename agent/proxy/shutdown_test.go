@@ -31,7 +31,7 @@ func TestShutdownFinishesRequests(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	ended, status := make(chan error, 1), make(chan int, 1)
-	go func() { ended <- Server{}.Serve(ctx, listener, New(target, tokensIn(t.TempDir()), nil)) }()
+	go func() { ended <- Server{}.Serve(ctx, listener, New(target, Node{Tokens: tokensIn(t.TempDir())})) }()
 	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://"+listener.Addr().String()+Heartbeat, nil)
 	if err != nil {
 		t.Fatal(err)

@@ -83,7 +83,7 @@ func newShared(t *testing.T, version string) *shared {
 		return chromadb.Owners(ctx, folder, id, found)
 	}
 	proxy := httptest.NewUnstartedServer(nil)
-	go Server{}.Serve(t.Context(), proxy.Listener, New(target, tokens, owners))
+	go Server{}.Serve(t.Context(), proxy.Listener, New(target, Node{Tokens: tokens, Owners: owners}))
 	s := &shared{T: t, direct: chroma.URL, proxy: "http://" + proxy.Listener.Addr().String(), ids: map[place]string{}, databaseIDs: map[place]string{}}
 	s.fill()
 	return s
@@ -329,8 +329,8 @@ func TestAnswersOfTheProxy(t *testing.T) {
 			refusal(`The token of tenant opens only tenant "acme corp". This operation needs a token for the whole server.`)},
 		"LargeGetOrCreate": {
 			"reader", "POST", collections, `{"name":"items","get_or_create":true` + strings.Repeat(" ", largestCreation) + "}", 403,
-			refusal("The token of reader.all is read-only: it cannot change anything. " +
-				"With this token, get_or_create_collection can send at most 128 KiB. Use get_collection."),
+			refusal("Without writing, get_or_create_collection can send at most 128 KiB. Use get_collection. " +
+				"The token of reader.all is read-only: it cannot change anything."),
 		},
 		"CreateExisting": {"reader", "POST", collections, `{"name":"items"}`, 403, readOnly},
 		"PathInName":     {"reader", "POST", collections, `{"name":"../../blog/collections/items","get_or_create":true}`, 403, readOnly},

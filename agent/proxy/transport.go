@@ -43,7 +43,7 @@ func NewForwarder(
 			// A restore announces itself on new connections, so that it reaches each frontend behind a gateway.
 			request.Out.Close = request.In.Close && request.In.Header.Get(token.HeaderRestore) != ""
 			if request.Out.Body != nil {
-				guarded := kind.Guard(request.Out.Method, request.Out.URL.EscapedPath(), request.Out.Body)
+				guarded := kind.Guard(OperationOf(request.In), request.Out.Body)
 				request.Out.Body = &clientBody{Reader: guarded, Closer: request.Out.Body}
 			}
 		},

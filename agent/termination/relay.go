@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"os"
 	"time"
+
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
 
 // PollInterval is how often a container that only reports looks for a new status.
@@ -33,6 +35,32 @@ func (r Relay) Begin(message []byte) error {
 		return nil
 	}
 	return r.remember(relayed{Message: string(message)})
+}
+
+// unstoredSuffix names the file with a status that prepare could not leave on the volume.
+const unstoredSuffix = ".unstored"
+
+// KeepUnstored keeps the status of a prepare that has failed. Nil: it has not.
+func (r Relay) KeepUnstored(status *v1alpha1.VolumeStatus) error {
+	if !r.InPod() {
+		return nil
+	}
+	text, err := json.Marshal(status)
+	if err == nil {
+		err = os.WriteFile(r.Relayed+unstoredSuffix, text, 0o600)
+	}
+	if err != nil {
+		return fmt.Errorf("cannot remember the status of the volume: %w", err)
+	}
+	return nil
+}
+
+// Unstored returns the status of KeepUnstored.
+func (r Relay) Unstored() (status *v1alpha1.VolumeStatus) {
+	if text, err := os.ReadFile(r.Relayed + unstoredSuffix); err != nil || json.Unmarshal(text, &status) != nil {
+		return nil
+	}
+	return status
 }
 
 // Pass a new status to the kubelet, and say whether the container must end for it. It ends once for each status, and

@@ -50,22 +50,19 @@ func (p *Prepare) Request() versions.Request {
 
 // Watch the volume of a running server. An empty field is not written, so the agent uses its default.
 type Watch struct {
-	// Report is no command of its own, because an older agent would fail with an unknown command. It ignores an unknown flag.
-	Report  string `help:"Do nothing but report a changed status of the volume in this folder. The proxy cannot end for that."`
 	Folder  string `help:"Folder of the volume." required:""`
 	Address string `default:":8001" help:"Address at which to answer the plugin."`
 	Backups string `default:":8003" help:"Address at which to answer backups."`
 	Server  string `default:"http://localhost:8000" help:"URL of the server."`
-	// Tokens is empty if the server listens for clients itself.
-	Tokens      string `help:"Folder with the tokens of clients. The agent then is the proxy in front of the server."`
+	// Tokens is empty if the server is open to everyone.
+	Tokens      string `help:"Folder with the tokens of clients."`
 	Certificate string `help:"Folder with the certificate of the proxy. Without it, the proxy does not use TLS."`
 	// History is a pointer, because a user can choose 0.
 	History *time.Duration `help:"How long the log keeps old states. Default: 48h."`
 	// LimitedTokens have a Secret of their own, which an older agent does not read. It would let them open the whole server.
 	LimitedTokens string `help:"Folder with the tokens for one tenant or database."`
 	Continuous    bool   `help:"Serve a continuous backup. The history then lasts at least an hour."`
-	Reported      bool   `help:"Another container reports a changed status, so do not end for that."`
-	ExactSearch   bool   `help:"Answer a search in the proxy if its filter has few matches. It needs --tokens."`
+	ExactSearch   bool   `help:"Answer a search in the proxy if its filter has few matches."`
 }
 
 func (*Watch) name() string { return CommandWatch }

@@ -40,7 +40,7 @@ func TestWrittenAsReleased(t *testing.T) {
 		},
 		"Watch":  {&Watch{Folder: "/data"}, "watch --folder=/data"},
 		"Proxy":  {&Watch{Folder: "/data", Server: "s", Tokens: "t", Certificate: "c"}, "watch --folder=/data --server=s --tokens=t --certificate=c"},
-		"Report": {&Watch{Report: "/data", Folder: "/none", Address: "a", Backups: "b"}, "watch --report=/data --folder=/none --address=a --backups=b"},
+		"Report": {&Report{}, "report"},
 		"Backup": {
 			&Backup{Agent: "a", Folder: "/tmp", UID: "u", Namespace: "apps", Name: "demo", Image: "i", Keep: map[string]int{"last": 1, "daily": 7, "weekly": 0}},
 			"backup --agent=a --folder=/tmp --uid=u --namespace=apps --name=demo --product= --image=i --keep=daily=7 --keep=last=1",
@@ -146,7 +146,7 @@ func TestRoundTrip(t *testing.T) {
 		roundTrip(t, prepare)
 		roundTrip(t, backup)
 		roundTrip(t, restore)
-		roundTrip(t, Watch{Report: maybe(), Folder: word(), Address: word(), Backups: word(), Server: word(), Tokens: maybe(), Certificate: maybe()})
+		roundTrip(t, Watch{Folder: word(), Address: word(), Backups: word(), Server: word(), Tokens: maybe(), Certificate: maybe()})
 		roundTrip(t, Snapshots{Of: word()})
 		roundTrip(t, Tenants{Postgres: word()})
 		chroma, vald := Chroma{maybe(), maybe(), maybe()}, Vald{maybe(), []string{word(), word()}}

@@ -3,6 +3,7 @@ package agent
 
 import (
 	"context"
+	"crypto/sha256"
 	"fmt"
 	"os"
 	"os/exec"
@@ -60,6 +61,9 @@ func agent(t testing.TB, arguments ...string) *exec.Cmd {
 	temporary := t.TempDir()
 	if name := arguments[0]; name == "watch" || name == "prepare" {
 		own := []string{name, "--termination-log=" + filepath.Join(temporary, "none"), "--relayed=" + filepath.Join(temporary, "relayed")}
+		if name == "watch" {
+			own = append(own, "--proxy=127.0.0.1:0", "--socket="+socketOf(temporary))
+		}
 		arguments = slices.Concat(own, arguments[1:])
 	}
 	command := exec.CommandContext(t.Context(), path, arguments...)
@@ -76,3 +80,6 @@ func agent(t testing.TB, arguments ...string) *exec.Cmd {
 	})
 	return command
 }
+
+// socketOf the agent whose files are in a folder. An abstract socket has no file, and its name must be short.
+func socketOf(folder string) string { return fmt.Sprintf("@%x", sha256.Sum256([]byte(folder))) }

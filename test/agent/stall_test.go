@@ -16,7 +16,7 @@ import (
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
-// TestWatchReportsStall runs the program, which ends to report a changed status.
+// TestWatchReportsStall runs the two programs, of which the second ends to report a changed status.
 func TestWatchReportsStall(t *testing.T) {
 	skip.Below(t, level.All)
 	withEachProduct(t, level.All, func(t *testing.T, version string) {
@@ -31,8 +31,9 @@ func TestWatchReportsStall(t *testing.T) {
 		if chroma.Update(t.Context(), docs.ID, client.Records{IDs: []string{"0"}, Metadatas: []map[string]any{{"chroma:document": 7}}}) == nil {
 			t.Fatal("want a write that the server cannot apply")
 		}
-		command := agent(t, "watch", "--folder="+folder, "--server="+running.URL, "--address=127.0.0.1:0", "--backups=127.0.0.1:0",
-			"--termination-log="+message, "--relayed="+message+".json")
+		pod := []string{"--socket=" + socketOf(folder), "--termination-log=" + message, "--relayed=" + message + ".json"}
+		background(t, append([]string{"watch", "--folder=" + folder, "--server=" + running.URL, "--address=127.0.0.1:0", "--backups=127.0.0.1:0"}, pod...)...)
+		command := agent(t, append([]string{"report"}, pod...)...)
 		defer time.AfterFunc(2*time.Minute, func() { command.Process.Kill() }).Stop()
 		output, _ := command.CombinedOutput()
 		got := v1alpha1.VolumeStatus{}

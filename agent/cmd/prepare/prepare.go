@@ -10,7 +10,9 @@ import (
 	"runtime/debug"
 	"slices"
 	"strings"
+	"syscall"
 
+	"github.com/function-chroma/function-chroma/agent/fault"
 	"github.com/function-chroma/function-chroma/agent/node"
 	"github.com/function-chroma/function-chroma/agent/termination"
 	"github.com/function-chroma/function-chroma/agent/volume"
@@ -45,19 +47,30 @@ func (p Prepare) Run(ctx context.Context, out io.Writer) error {
 		return err
 	}
 	defer unlock()
+	last, _ := state.Read(p.Folder) // The check reports this error.
 	status, err := p.prepare(ctx, out)
+	if (errors.Is(err, syscall.ENOSPC) || sqlite.IsFull(err)) && fault.OfDisk(p.Folder) == "" {
+		status, err = p.prepare(ctx, out) // Another program had filled the disk for a moment.
+	}
+	var unstored *v1alpha1.VolumeStatus
 	if err != nil {
-		status = p.failed(err)
+		status, unstored = p.failed(err), &status
+	}
+	if last.LeftWAL && status.State != v1alpha1.VolumeRefused { // Backups need it, even if the check has failed.
+		_ = sqlite.SwitchJournal(ctx, p.Folder, true) // The status has the cause of a failure.
 	}
 	if status.Needs == nil && status.State == v1alpha1.VolumeNotChecked {
 		status.Needs = prepare.NeedsWithoutCheck(p.Folder)
 	}
 	status.Unwritable = volume.WhyUnwritable(p.Folder)
+	if unstored != nil && status.State == v1alpha1.VolumeNotChecked && status.Unwritable == "" {
+		status.Fault = fault.OfDisk(p.Folder)
+	}
 	if status.State != v1alpha1.VolumeRefused {
 		status.Receipt = p.beginReceipt(ctx, status, out)
 	}
 	message, _ := keeper.Changed(p.Folder)
-	if err := p.Begin(message); err != nil {
+	if err := errors.Join(p.Begin(message), p.KeepUnstored(unstored)); err != nil {
 		fmt.Fprintln(out, err)
 	}
 	if p.InPod() {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httputil"
-	"net/url"
 	"runtime"
 	"time"
 
@@ -22,20 +21,15 @@ import (
 
 // serveBackups until the process ends.
 func (s *sidecar) serveBackups(ctx context.Context, log func(error)) {
-	server, err := url.Parse(s.Server)
-	if err != nil {
-		log(fmt.Errorf("cannot read --server: %w", err))
-		return
-	}
 	config, err := backupport.TLSConfig()
 	if err != nil {
 		log(err)
 		return
 	}
-	adminport.Serve(ctx, log, s.Backups, backupport.Protect(s.Password, s.forBackups(server)), config)
+	adminport.Serve(ctx, log, s.Backups, backupport.Protect(s.Password, s.forBackups()), config)
 }
 
-func (s *sidecar) forBackups(server *url.URL) http.Handler {
+func (s *sidecar) forBackups() http.Handler {
 	routes := http.NewServeMux()
 	routes.HandleFunc("GET "+report.PathExport, s.export)
 	routes.HandleFunc("POST "+report.PathBackup, s.backedUp)
@@ -46,8 +40,8 @@ func (s *sidecar) forBackups(server *url.URL) http.Handler {
 		routes.HandleFunc("POST "+report.PathContinuous, s.steps.hear)
 	}
 	// A backup may read all data, but change none.
-	api := &httputil.ReverseProxy{Transport: &http.Transport{}, Rewrite: func(request *httputil.ProxyRequest) {
-		request.SetURL(server)
+	api := &httputil.ReverseProxy{Transport: s.commits, Rewrite: func(request *httputil.ProxyRequest) {
+		request.SetURL(s.server)
 		request.Out.Header.Del("Authorization")
 	}}
 	routes.Handle("GET /api/v2/", api)
@@ -76,8 +70,6 @@ func (s *sidecar) backedUp(response http.ResponseWriter, request *http.Request) 
 
 // export the database to a backup.
 func (s *sidecar) export(response http.ResponseWriter, request *http.Request) {
-	s.exports.Add(1)
-	defer s.exports.Add(-1)
 	if damage := s.knownDamage(); damage != "" {
 		response.Header().Set(backupport.HeaderDamaged, "true")
 		http.Error(response, damage, http.StatusConflict)

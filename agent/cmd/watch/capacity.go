@@ -14,7 +14,7 @@ import (
 // followCapacity of the volume and the memory until the Pod ends.
 func (s *sidecar) followCapacity(ctx context.Context, server *openfiles.Raiser, guard *brake.Guard, log func(error)) {
 	gauge := keeper.Gauge{
-		Folder: s.Folder, Name: node.VolumeName(s.Folder), Guard: guard, State: s.state, Changed: s.needs,
+		Folder: s.Folder, Name: node.VolumeName(s.Folder), Guard: guard, State: s.state,
 		Memory: func() (used, limit int64) { return server.Memory(), node.MemoryLimit() },
 	}
 	for logged := ""; ; {

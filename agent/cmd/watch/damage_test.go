@@ -11,7 +11,7 @@ import (
 )
 
 func TestOnlyOwnCheckProvesDamage(t *testing.T) {
-	s := newSidecar(Watch{Folder: t.TempDir()})
+	s := sidecarWith(Watch{Folder: t.TempDir()})
 	db, err := sqlite.Create(t.Context(), s.Folder)
 	must(t, err)
 	must(t, db.Exec(t.Context(), `CREATE TABLE records (id)`), db.Close())

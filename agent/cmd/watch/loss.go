@@ -31,7 +31,7 @@ func (s *sidecar) watchForLoss(ctx context.Context) {
 	}, lossPollInterval)
 }
 
-// reportLoss returns when the container must end for the report, or when the Pod ends. Even a proxy ends once: it has
+// reportLoss returns when the container must end for the report, or when the Pod ends. The proxy ends once: it has
 // nothing left to serve, and only a new container mounts a folder that has replaced the volume's.
 func (s *sidecar) reportLoss(ctx context.Context, log func(error)) {
 	log(errors.Join(errLost, s.witness.Note()))

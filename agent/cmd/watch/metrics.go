@@ -6,6 +6,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/function-chroma/function-chroma/agent/fault"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/report"
 )
@@ -90,6 +91,12 @@ func (m volumeMetrics) Collect(out chan<- prometheus.Metric) {
 // agent, which all existing Pods have.
 func (s *sidecar) metrics() http.Handler {
 	collectors := []prometheus.Collector{volumeMetrics{s.volume}}
+	for _, cause := range fault.Causes() {
+		collectors = append(collectors, prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+			Name: "chroma_server_fault", Help: "Whether the agent refuses all writes for this cause.",
+			ConstLabels: prometheus.Labels{"cause": string(cause)},
+		}, func() float64 { return oneIf(s.faults.Status().Cause == cause) }))
+	}
 	if s.steps != nil {
 		collectors = append(collectors, prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Name: "chroma_continuous_backup_delay_seconds", Help: "Age of the oldest write that a lost volume could lose.",

@@ -32,7 +32,7 @@ func TestHeartbeatEndsMigration(t *testing.T) {
 	defer server.StopClean(t, running)
 	ctx, stop := context.WithTimeout(t.Context(), time.Minute)
 	defer stop()
-	s := newSidecar(Watch{Folder: folder, Tokens: "/tokens"})
+	s := sidecarWith(Watch{Folder: folder, Tokens: "/tokens"})
 	s.Server = running.URL
 	watching := sync.WaitGroup{}
 	watching.Go(func() { s.keep(ctx, func(err error) { t.Error(err) }) })

@@ -19,7 +19,10 @@ func (s *sidecar) forPlugin() http.Handler {
 	routes := http.NewServeMux()
 	routes.HandleFunc("GET "+report.PathVolume, func(response http.ResponseWriter, request *http.Request) {
 		found, err := s.volume.get()
-		found.Continuous = s.steps.progress()
+		found.Continuous, found.Prepared = s.steps.progress(), s.withFault(found.Prepared)
+		if found.Prepared != nil && found.Prepared.Fault != "" && err != nil { // The fault is the reason.
+			found.ContentUnknown, err = true, nil
+		}
 		if s.tokens != nil && s.tokens.HidesNames(request.Header) {
 			found = found.Totals()
 			if err != nil {

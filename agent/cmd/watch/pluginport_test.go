@@ -28,7 +28,8 @@ func TestNamesOfCollectionsNeedAToken(t *testing.T) {
 		Prepared: &v1alpha1.VolumeStatus{State: v1alpha1.VolumeIndexRebuilt, Collections: []string{"NAME"}, Message: "NAME", Compact: &v1alpha1.CompactResult{Message: "NAME"}},
 	}
 	for _, failure := range []error{nil, errors.New("NAME")} {
-		w := &sidecar{tokens: proxy.NewTokens(tokens, limited, nil), requests: proxy.NewRequestMetrics(), volume: &described{read: func() (report.Volume, error) { return found, failure }}}
+		w := sidecarWith(Watch{})
+		w.tokens, w.volume = proxy.NewTokens(tokens, limited, nil), &described{read: func() (report.Volume, error) { return found, failure }}
 		for _, test := range []struct {
 			path, token string
 			names       int

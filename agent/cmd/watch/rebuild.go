@@ -42,6 +42,13 @@ func (s *sidecar) answers(ctx context.Context) bool {
 	return s.get(ctx, proxy.Heartbeat) == nil
 }
 
+// hangs says whether the server listens, but does not answer its heartbeat. A server that starts does not listen yet.
+func (s *sidecar) hangs(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+	defer cancel()
+	return s.get(ctx, proxy.Heartbeat) != nil && errors.Is(ctx.Err(), context.DeadlineExceeded)
+}
+
 // pathOf a collection in the server's API.
 func pathOf(c *chromadb.Collection) string {
 	return "/api/v2/tenants/" + url.PathEscape(c.Tenant) + "/databases/" + url.PathEscape(c.Database) +
@@ -54,7 +61,7 @@ func (s *sidecar) get(ctx context.Context, path string) error {
 	if err != nil {
 		return fmt.Errorf("cannot request %s: %w", path, err)
 	}
-	response, err := http.DefaultClient.Do(request)
+	response, err := s.commits.RoundTrip(request)
 	if err != nil {
 		return fmt.Errorf("cannot reach the server: %w", err)
 	}

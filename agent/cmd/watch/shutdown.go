@@ -2,17 +2,18 @@ package watch
 
 import (
 	"context"
-	"net/url"
+	"fmt"
 	"slices"
 	"strconv"
+	"sync"
 	"time"
 
 	"github.com/prometheus/procfs"
 	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/function-chroma/function-chroma/agent/node"
-	"github.com/function-chroma/function-chroma/agent/openfiles"
 	"github.com/function-chroma/function-chroma/agent/volume/keeper"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 )
 
 // exitPollInterval is how often watch looks for the sockets of a server that is stopping.
@@ -21,32 +22,35 @@ const exitPollInterval = 50 * time.Millisecond
 // The next Pod waits while the server exits and the agent syncs. The sync of one file cannot be interrupted.
 const exitTimeout, syncTimeout = 3 * time.Second, 15 * time.Second
 
-// outliveServer returns when the server has no socket left. It stops listening at SIGTERM, but still writes for its
-// open requests.
-func (s *sidecar) outliveServer() {
-	server, err := url.Parse(s.Server)
-	if err != nil {
-		return
+// stopTimeout is longer than the grace period of the Pod. After it, the signal was for this container alone.
+const stopTimeout = 40 * time.Second
+
+// outliveServer says whether the server has closed its last socket in time. It stops listening at SIGTERM, but still
+// writes for its open requests.
+func (s *sidecar) outliveServer() bool {
+	for began := time.Now(); hasSocket(s.server.Port()); time.Sleep(exitPollInterval) {
+		if time.Since(began) > stopTimeout {
+			return false
+		}
 	}
-	for hasSocket(server.Port()) {
-		time.Sleep(exitPollInterval)
-	}
+	return true
 }
 
 // serverEnded is closed when the server can acknowledge no more writes.
 func (s *sidecar) serverEnded() <-chan struct{} {
 	ended := make(chan struct{})
 	go func() {
-		defer close(ended)
-		s.outliveServer()
+		if s.outliveServer() {
+			close(ended)
+		}
 	}()
 	return ended
 }
 
 // syncIndexes once no process can write them. Without that, the next start is only slower.
-func (s *sidecar) syncIndexes(ctx context.Context, files *openfiles.Raiser, log func(error)) {
-	ended := func(context.Context) (bool, error) { return files.Unused(), nil }
-	if files.Limit() == 0 || wait.PollUntilContextTimeout(ctx, exitPollInterval, exitTimeout, true, ended) != nil {
+func (s *sidecar) syncIndexes(ctx context.Context, log func(error)) {
+	ended := func(context.Context) (bool, error) { return s.files.Unused(), nil }
+	if s.files.Limit() == 0 || wait.PollUntilContextTimeout(ctx, exitPollInterval, exitTimeout, true, ended) != nil {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, syncTimeout)
@@ -54,6 +58,22 @@ func (s *sidecar) syncIndexes(ctx context.Context, files *openfiles.Raiser, log 
 	if err := s.locked(func() error { return keeper.SyncIndexes(ctx, s.Folder, node.BootID()) }); err != nil {
 		log(err)
 	}
+}
+
+// leaveWAL tries until the kubelet kills the container. The function sees that the Pod has used its whole grace period,
+// and so knows that the database is still in WAL mode.
+func (s *sidecar) leaveWAL(ctx context.Context, log func(error)) {
+	if s.witness.SeesLoss() {
+		return
+	}
+	logOnce := sync.Once{}
+	_ = wait.PollUntilContextTimeout(ctx, exitPollInterval, stopTimeout, true, func(ctx context.Context) (bool, error) {
+		err := s.locked(func() error { return keeper.LeaveWAL(ctx, s.Folder) })
+		if err != nil && !sqlite.IsBusy(err) {
+			logOnce.Do(func() { log(fmt.Errorf("cannot end SQLite's WAL mode yet: %w", err)) })
+		}
+		return err == nil, nil
+	})
 }
 
 // hasSocket says whether a process of the Pod listens on a port, or has a connection that it accepted there.

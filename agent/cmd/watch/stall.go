@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/function-chroma/function-chroma/agent/fault"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 )
@@ -93,7 +94,7 @@ func (s *sidecar) lookForStall(ctx context.Context, known map[int64]lagState) (m
 		next[lags[i].Entry] = state
 	}
 	if len(stalled) == 0 && len(lags) > 0 && len(known) == 0 {
-		// This container can have restarted to report a stall, which must stay until the server has answered again.
+		// This container can have restarted during a stall, which must stay until the server has answered again.
 		return next, nil
 	}
 	return next, s.locked(func() error { return keeper.ReportStall(s.Folder, stalled) })
@@ -107,7 +108,10 @@ func (s *sidecar) probe(ctx context.Context, c *chromadb.Collection) (lagState, 
 		return lagWaiting, fmt.Errorf("cannot create the request: %w", err)
 	}
 	request.Header.Set("Content-Type", "application/json")
-	response, err := http.DefaultClient.Do(request)
+	response, err := s.commits.RoundTrip(request)
+	if _, isFault := errors.AsType[fault.Error](err); isFault { // The fault is reported, and explains the lag.
+		return lagWaiting, nil
+	}
 	if err != nil {
 		return lagWaiting, fmt.Errorf("cannot reach the server: %w", err)
 	}

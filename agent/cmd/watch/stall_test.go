@@ -54,7 +54,7 @@ func TestStalledServerIsRepaired(t *testing.T) {
 			}
 			options := prepare.Options{KeepLog: true}
 			ok(options.Wanted.UnmarshalText([]byte(product + "=" + tc.version)))
-			w := newSidecar(Watch{Folder: t.TempDir()})
+			w := sidecarWith(Watch{Folder: t.TempDir()})
 			var running *server.Server
 			serve := func() *client.Client {
 				if running != nil {

@@ -47,7 +47,7 @@ func TestTenantsNeedForwardedPortAndToken(t *testing.T) {
 			request.RemoteAddr = tc.from
 			request.Header.Set(v1alpha1.TokenHeader, tc.token)
 			response := httptest.NewRecorder()
-			s := newSidecar(Watch{Folder: folder})
+			s := sidecarWith(Watch{Folder: folder})
 			s.tokens = tc.tokens
 			s.forPlugin().ServeHTTP(response, request)
 			allowed := tc.status == http.StatusOK

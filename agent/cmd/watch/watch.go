@@ -13,15 +13,17 @@ import (
 	"runtime"
 	"runtime/debug"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"k8s.io/utils/ptr"
 
 	"github.com/function-chroma/function-chroma/agent/adminport"
 	"github.com/function-chroma/function-chroma/agent/continuous"
+	"github.com/function-chroma/function-chroma/agent/fault"
+	"github.com/function-chroma/function-chroma/agent/node"
 	"github.com/function-chroma/function-chroma/agent/openfiles"
 	"github.com/function-chroma/function-chroma/agent/proxy"
+	"github.com/function-chroma/function-chroma/agent/proxy/commit"
 	"github.com/function-chroma/function-chroma/agent/proxy/exact"
 	"github.com/function-chroma/function-chroma/agent/termination"
 	"github.com/function-chroma/function-chroma/agent/volume"
@@ -43,6 +45,7 @@ type Watch struct {
 	// Password is the file of an optional Secret.
 	Password string `default:"/backup/RESTIC_PASSWORD" help:"File with the password of the repository for backups."`
 	Proxy    string `default:":8000" help:"Address of the proxy."`
+	Socket   string `default:"@function-chroma-status" help:"Unix socket at which to answer the command report."`
 }
 
 // A sidecar is the running command.
@@ -53,7 +56,7 @@ type sidecar struct {
 	state    *sync.Mutex
 	requests *proxy.RequestMetrics
 	volume   *described
-	// tokens is nil without the proxy.
+	// tokens is nil if the server is open to everyone.
 	tokens *proxy.Tokens
 	// searcher is nil without exact searches.
 	searcher *exact.Searcher
@@ -62,10 +65,13 @@ type sidecar struct {
 	// suspicions has a value while a check of the database is due.
 	suspicions chan struct{}
 	witness    *loss.Witness
-	// needs has a value while changed needs await their report.
-	needs chan struct{}
-	// exports counts the running backups. The container does not end for a report during one.
-	exports atomic.Int32
+	// server is the URL of the server, and commits the transport for all requests to it.
+	server  *url.URL
+	commits *commit.Transport
+	faults  *fault.Monitor
+	files   *openfiles.Raiser
+	// unprepared is the status that prepare has reported, but could not store. Nil: the volume has its status.
+	unprepared *v1alpha1.VolumeStatus
 	// lost is closed when the volume has lost its database.
 	lost chan struct{}
 }
@@ -74,38 +80,40 @@ type sidecar struct {
 // unready.
 func (w Watch) Run(ctx context.Context, out io.Writer) error {
 	log := func(err error) { fmt.Fprintln(out, err) }
-	if w.ExactSearch && w.Tokens == "" {
-		return errors.New("--exact-search needs the proxy: add --tokens")
+	server, err := url.Parse(w.Server)
+	if err != nil {
+		return fmt.Errorf("cannot read the URL of the server: %w", err)
 	}
-	if w.Report != "" {
-		w.awaitChange(ctx, w.Report, log)
-		return nil
-	}
-	return newSidecar(w).run(ctx, out, log)
+	return newSidecar(w, server, log).run(ctx, out, log)
 }
 
-func newSidecar(flags Watch) *sidecar {
-	witness := &loss.Witness{}
-	if flags.InPod() { // Elsewhere, the file can be from the agent of another volume.
-		witness = loss.NewWitness(flags.Folder, loss.Memory(flags.Relayed))
-	}
-	return &sidecar{
+func newSidecar(flags Watch, server *url.URL, log func(error)) *sidecar {
+	s := &sidecar{
 		Watch: flags, state: &sync.Mutex{}, requests: proxy.NewRequestMetrics(), suspicions: make(chan struct{}, 1),
-		witness: witness, lost: make(chan struct{}), needs: make(chan struct{}, 1),
+		witness: &loss.Witness{}, lost: make(chan struct{}), server: server, files: &openfiles.Raiser{Folder: flags.Folder},
 	}
+	options := fault.Options{
+		Folder: s.Folder, Volume: node.VolumeName(s.Folder), Servers: s.files.Processes, Hangs: s.hangs, Log: log,
+	}
+	if flags.InPod() { // Elsewhere, the files can be from the agent of another volume.
+		s.witness = loss.NewWitness(flags.Folder, loss.Memory(flags.Relayed))
+		s.unprepared, options.Memory = flags.Unstored(), flags.Relayed+".fault"
+	}
+	s.faults = fault.NewMonitor(options, ptr.Deref(s.unprepared, v1alpha1.VolumeStatus{}).Fault)
+	s.commits = proxy.NewCommits(s.Folder, s.faults)
+	return s
 }
 
 func (s *sidecar) run(ctx context.Context, out io.Writer, log func(error)) error {
 	defer volume.Occupy(s.Folder)()
-	files := &openfiles.Raiser{Folder: s.Folder}
 	defer func() {
-		if ctx.Err() != nil && s.InPod() {
-			s.outliveServer()
-			s.syncIndexes(context.WithoutCancel(ctx), files, log)
+		if ctx.Err() != nil && s.InPod() && s.outliveServer() {
+			s.syncIndexes(context.WithoutCancel(ctx), log)
+			s.leaveWAL(context.WithoutCancel(ctx), log)
 		}
 	}()
 	if s.InPod() {
-		go files.Run(ctx, log)
+		go s.files.Run(ctx, log)
 	}
 	if s.Continuous {
 		s.steps = &steps{
@@ -120,20 +128,27 @@ func (s *sidecar) run(ctx context.Context, out io.Writer, log func(error)) error
 	s.volume = &described{read: func() (report.Volume, error) {
 		found, err := keeper.Describe(ctx, s.Folder)
 		s.suspectAfter(err)
-		found.OpenFilesLimit = files.Limit()
+		found.OpenFilesLimit = s.files.Limit()
 		return found, err
 	}}
 	// The garbage collector then runs more often, which costs little here.
 	debug.SetGCPercent(20)
+	// The last requests of clients need the monitor too.
+	following, stopFollowing := context.WithCancel(context.WithoutCancel(ctx))
+	defer stopFollowing()
+	go s.faults.Run(following)
 	clients := sync.WaitGroup{}
 	defer clients.Wait()
 	serving, endServing := context.WithCancel(ctx)
 	defer endServing()
 	if s.Tokens != "" {
 		s.tokens = proxy.NewTokens(s.Tokens, s.LimitedTokens, log)
-		if err := s.protect(serving, out, &clients); err != nil {
-			return err // Nobody can reach the server until the agent runs again.
-		}
+	}
+	if err := s.serveClients(serving, out, &clients); err != nil {
+		return err // Nobody can reach the server until the agent runs again.
+	}
+	if s.InPod() {
+		go s.serveStatus(ctx, log)
 	}
 	go adminport.Serve(ctx, log, s.Address, s.forPlugin(), nil)
 	backups, endBackups := context.WithCancel(context.WithoutCancel(ctx))
@@ -145,7 +160,7 @@ func (s *sidecar) run(ctx context.Context, out io.Writer, log func(error)) error
 	go s.watchForLoss(ctx)
 	guard := brake.NewGuard(s.Folder)
 	go s.guardWAL(ctx, guard, log)
-	go s.followCapacity(ctx, files, guard, log)
+	go s.followCapacity(ctx, s.files, guard, log)
 	s.keep(ctx, log)
 	if ctx.Err() != nil && s.InPod() && s.steps != nil {
 		fmt.Fprintln(out, s.steps.stopper.Wait(s.serverEnded()))
@@ -153,26 +168,28 @@ func (s *sidecar) run(ctx context.Context, out io.Writer, log func(error)) error
 	return nil
 }
 
-// protect the server with a proxy.
-func (s *sidecar) protect(ctx context.Context, out io.Writer, clients *sync.WaitGroup) error {
-	server, err := url.Parse(s.Server)
-	if err != nil {
-		return fmt.Errorf("cannot read the URL of the server: %w", err)
+// serveClients with the proxy.
+func (s *sidecar) serveClients(ctx context.Context, out io.Writer, clients *sync.WaitGroup) error {
+	if _, port, _ := net.SplitHostPort(s.Proxy); port == s.server.Port() {
+		return errors.New("the server has the port of the proxy, so an older function has created this Pod: " +
+			"upgrade the function, and restart the server")
 	}
 	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", s.Proxy)
 	if err != nil {
 		return fmt.Errorf("cannot serve clients: %w", err)
-	}
-	owners := func(ctx context.Context, id string, found func(id, tenant, database string)) error {
-		return chromadb.Owners(ctx, s.Folder, id, found)
 	}
 	searched := &searchedVolume{folder: s.Folder}
 	if s.ExactSearch {
 		s.searcher = exact.New(searched.describe)
 	}
 	logged := proxy.Log(slog.New(slog.NewJSONHandler(out, nil)))
-	handler := proxy.NewWithSearcher(server, s.tokens, owners, s.searcher, logged, s.requests.Observe)
-	handler = s.unlessLost(server, handler)
+	handler := s.unlessLost(s.server, proxy.New(s.server, proxy.Node{
+		Tokens: s.tokens, Commits: s.commits, Searcher: s.searcher,
+		Owners: func(ctx context.Context, id string, found func(id, tenant, database string)) error {
+			return chromadb.Owners(ctx, s.Folder, id, found)
+		},
+		HasDimension: func(ctx context.Context, id string) bool { return chromadb.HasDimension(ctx, s.Folder, id) },
+	}, logged, s.requests.Observe))
 	clients.Go(func() {
 		defer searched.close()
 		if s.ExactSearch { // With the agent's small heap, the garbage collector would run after every few searches.
@@ -188,9 +205,6 @@ func (s *sidecar) protect(ctx context.Context, out io.Writer, clients *sync.Wait
 
 // keep and compact the log. The last check is when the Pod ends, so that the volume has the number of the server's
 // starts. Later writes are safe: the server itself keeps the log, and the database has this setting.
-//
-// If the status of the volume changes, keep ends to report it. A proxy runs on: another container then reports the
-// status.
 func (s *sidecar) keep(ctx context.Context, log func(error)) {
 	logKeeper := keeper.Keeper{
 		Folder: s.Folder, History: ptr.Deref(s.History, v1alpha1.DefaultHistory), State: s.state, Answers: s.answers,
@@ -211,13 +225,9 @@ func (s *sidecar) keep(ctx context.Context, log func(error)) {
 		if err != nil && !errors.Is(err, chromadb.ErrEmpty) {
 			log(err)
 		}
-		if s.Tokens == "" && !s.Reported && s.exports.Load() == 0 && s.passStatus(s.Folder, log) {
-			return
-		}
 		select {
 		case <-ctx.Done():
 		case <-s.lost:
-		case <-s.needs:
 		case <-time.After(next):
 		}
 	}

@@ -2,6 +2,7 @@ package watch
 
 import (
 	"errors"
+	"net/url"
 	"testing"
 )
 
@@ -13,3 +14,5 @@ func must(t *testing.T, errs ...error) {
 		t.Fatal(err)
 	}
 }
+
+func sidecarWith(flags Watch) *sidecar { return newSidecar(flags, &url.URL{}, func(error) {}) }

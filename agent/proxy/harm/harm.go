@@ -5,8 +5,6 @@ package harm
 import (
 	"cmp"
 	"io"
-	"net/http"
-	"strings"
 )
 
 // An Error says why a request is harmful, and what the client must change.
@@ -24,25 +22,22 @@ const (
 	Distributed
 )
 
-// Guard the body of a request to an escaped path. The last part of a harmful body is replaced by an Error, so Chroma cannot parse the body.
-func (s Server) Guard(method, path string, body io.Reader) io.Reader {
+// Guard the body of a request, given the name of its operation in Chroma's OpenAPI document. The last part of a harmful
+// body is replaced by an Error, so Chroma cannot parse the body.
+func (s Server) Guard(operation string, body io.Reader) io.Reader {
 	var apply rules
-	// Only the end of the path counts: Chroma also serves paths that are in no table of routes, like those with an empty tenant.
-	switch method + " " + path[strings.LastIndexByte(path, '/')+1:] {
-	case "POST add", "POST update", "POST upsert":
+	switch operation {
+	case "collection_add", "collection_update", "collection_upsert":
 		apply = &records{}
-	case "POST commit":
+	case "collection_conditional_commit":
 		if apply = (&commit{}); s == SingleNode {
 			apply = both{apply, &filters{}}
 		}
-	case "POST get", "POST query", "POST delete", "POST search":
+	case "collection_get", "collection_conditional_get", "collection_query", "collection_delete", "collection_search":
 		if s == SingleNode {
 			apply = &filters{}
 		}
-	case "POST collections":
-		apply = &settings{}
-	}
-	if method == http.MethodPut {
+	case "create_collection", "update_collection":
 		apply = &settings{}
 	}
 	if apply == nil {

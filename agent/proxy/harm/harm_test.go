@@ -27,8 +27,7 @@ func (p inParts) Read(part []byte) (int, error) { return p.Reader.Read(part[:min
 // harmOf a body. A harmless body must pass unchanged, and a harmful one must not be JSON anymore.
 func harmOf(t *testing.T, request, body string, size int) string {
 	t.Helper()
-	method, path, _ := strings.Cut(request, " ")
-	passed, err := io.ReadAll(SingleNode.Guard(method, path, inParts{strings.NewReader(body), size}))
+	passed, err := io.ReadAll(SingleNode.Guard(request, inParts{strings.NewReader(body), size}))
 	found, harmful := errors.AsType[Error](err)
 	if harmful && json.Valid(passed) || !harmful && string(passed) != body {
 		t.Errorf("%v: the server got %.100q", err, passed)
@@ -47,10 +46,10 @@ func repeated(format string, count int) string {
 type example struct{ request, body, want string }
 
 func examples() map[string]example {
-	const update, create = "POST /c/update", "POST /collections"
+	const update, create = "collection_update", "create_collection"
 	const document, neighbors = `The key "chroma:document" in metadatas[0] is not a string`, "max_neighbors is 0"
 	with := func(metadata string) string { return `{"ids":["a"],"metadatas":[{` + metadata + `}]}` }
-	const commit = "POST /c/conditional/commit"
+	const commit = "collection_conditional_commit"
 	operations := func(payloads ...string) string {
 		return `{"operations":[{"payload":` + strings.Join(payloads, `,"operation":"update"},{"payload":`) + `,"operation":"update"}]}`
 	}
@@ -58,7 +57,7 @@ func examples() map[string]example {
 		return `{"indices":[` + repeated("%d", indices) + `],"values":[` + repeated("%d", indices) + "]}"
 	}
 	const index = `{"float_list":{"vector_index":{"config":{"hnsw":{"max_neighbors":0}}}}}`
-	const get, chained = "POST /c/get", "where chains 1001 conditions"
+	const get, chained = "collection_get", "where chains 1001 conditions"
 	list := func(operator string, conditions ...string) string {
 		return `{"` + operator + `":[` + strings.Join(conditions, ",") + "]}"
 	}
@@ -71,8 +70,8 @@ func examples() map[string]example {
 	return map[string]example{
 		"LongestChain":       {get, where(or(longestChain)), ""},
 		"Chain":              {get, where(or(longestChain + 1)), chained},
-		"ChainOfAnd":         {"POST /c/delete", where(list(`$\u0061nd`, repeated(`{"a":%d}`, 1001))), chained},
-		"ChainAfterVectors":  {"POST /c/query", `{"query_embeddings":[[1,2],[3,4]],"where":` + or(1001) + "}", chained},
+		"ChainOfAnd":         {"collection_delete", where(list(`$\u0061nd`, repeated(`{"a":%d}`, 1001))), chained},
+		"ChainAfterVectors":  {"collection_query", `{"query_embeddings":[[1,2],[3,4]],"where":` + or(1001) + "}", chained},
 		"ChainOfDocuments":   {get, `{"where_document":` + list("$or", repeated(`{"$contains":"%d"}`, 1001)) + "}", "where_document chains"},
 		"ChainOfEmptyLists":  {get, where(list("$or", strings.Repeat(`{"$and":[]},`, 1000)+`{"a":1}`)), chained},
 		"ChainThroughLevels": {get, where(nested), chained},
@@ -83,11 +82,11 @@ func examples() map[string]example {
 		"ManyValues":         {get, where(`{"a":{"$in":[` + repeated("%d", 50_000) + "]}}"), ""},
 		"ManyGroups":         {get, where(list("$or", slices.Repeat([]string{or(200)}, 200)...)), "where has 40200 conditions"},
 		"ChainInOtherField":  {get, `{"other":` + or(1001) + "}", ""},
-		"ChainInSearch":      {"POST /c/search", `{"searches":[{"filter":` + or(1) + `},{"filter":` + or(1001) + "}]}", "searches[1].filter chains"},
+		"ChainInSearch":      {"collection_search", `{"searches":[{"filter":` + or(1) + `},{"filter":` + or(1001) + "}]}", "searches[1].filter chains"},
 		"ChainInCommit":      {commit, operations(where(or(1001))), chained},
 		"Number":             {update, with(`"chroma:document":7`), document},
-		"Null":               {"POST /c/upsert", with(`"chroma:document" : null `) + "\n\n", document},
-		"List":               {"POST //add", with(`"chroma:document":["a"]`), document},
+		"Null":               {"collection_upsert", with(`"chroma:document" : null `) + "\n\n", document},
+		"List":               {"collection_add", with(`"chroma:document":["a"]`), document},
 		"String":             {update, with(`"chroma:document":"7"`), ""},
 		"AfterWord":          {create, `null [}`, ""},
 		"AfterString":        {update, `"a" ` + with(`"chroma:document":7`), ""},
@@ -104,7 +103,7 @@ func examples() map[string]example {
 		"InText":             {update, `{"documents":["\"metadatas\":[{\"chroma:document\":7}]"],"metadatas":[{"a":"chroma:document"}]}`, ""},
 		"InUnknownField":     {update, `{"other":{"metadatas":[{"chroma:document":7}]}}`, ""},
 		"OtherKeys":          {update, with(`"chroma:uri":7,"Chroma:Document":7,"chroma:document` + strings.Repeat(" ", 200) + `":7`), ""},
-		"Query":              {"POST /c/query", with(`"chroma:document":7`), ""},
+		"Query":              {"collection_query", with(`"chroma:document":7`), ""},
 		"MostOfAll":          {update, with(repeated(`"%d":1`, mostValues) + `,"a":[` + repeated("%d", mostElements) + "]"), ""},
 		"Values":             {update, with(repeated(`"%d":1`, mostValues+1)), "has 5460 values"},
 		"Elements":           {update, with(`"a":[` + repeated("%d", mostElements) + `],"b":["c"]`), "has 5462 elements"},
@@ -126,7 +125,7 @@ func examples() map[string]example {
 		"ManySparse":         {update, with(repeated(`"%d":`+sparse(1), mostValues+1)), ""},
 		"TooManySparse":      {update, with(repeated(`"%d":`+sparse(0), mostKeys+1)), "has 32764 keys"},
 		"Configuration":      {create, `{"configuration":{"hnsw":{"max_neighbors":0}}}`, "configuration.hnsw." + neighbors},
-		"NewConfiguration":   {"PUT /c", `{"new_configuration":{"hnsw":{"max_neighbors":0}}}`, neighbors},
+		"NewConfiguration":   {"update_collection", `{"new_configuration":{"hnsw":{"max_neighbors":0}}}`, neighbors},
 		"Metadata":           {create, `{"metadata":{"hnsw:M":100001}}`, "metadata.hnsw:M is 100001"},
 		"Schema":             {create, `{"schema":{"keys":{"#embedding":` + index + `}}}`, neighbors},
 		"SchemaDefaults":     {create, `{"schema":{"defaults":` + index + `}}`, neighbors},
@@ -151,7 +150,7 @@ func TestGuard(t *testing.T) {
 
 func TestDistributedChromaTakesLongFilters(t *testing.T) {
 	test := examples()["Chain"]
-	passed, err := io.ReadAll(Distributed.Guard("POST", "/c/get", strings.NewReader(test.body)))
+	passed, err := io.ReadAll(Distributed.Guard("collection_get", strings.NewReader(test.body)))
 	if err != nil || string(passed) != test.body {
 		t.Errorf("want the body unchanged, got %d bytes: %v", len(passed), err)
 	}
@@ -176,7 +175,7 @@ func TestChainEqualsDepthOfChromasTree(t *testing.T) {
 	}
 	rapid.Check(t, func(t *rapid.T) {
 		filter, depth := draw(t, 3)
-		_, err := io.ReadAll(SingleNode.Guard("POST", "/get", inParts{strings.NewReader(`{"where":` + filter + "}"), 97}))
+		_, err := io.ReadAll(SingleNode.Guard("collection_get", inParts{strings.NewReader(`{"where":` + filter + "}"), 97}))
 		if want := fmt.Sprintf("chains %d conditions", depth); depth > longestChain != (err != nil) || err != nil && !strings.Contains(err.Error(), want) {
 			t.Errorf("with the depth %d, got %v", depth, err)
 		}
@@ -236,10 +235,10 @@ func FuzzScanner(f *testing.F) {
 	}
 	f.Add(`{"query_embeddings":[[1]],"where":{"$or":[{"a":1},{"$and":[{"b":{"$in":[1]}}]}]},"searches":[{"filter":{"$or":[]}}]}`, uint8(3))
 	f.Fuzz(func(t *testing.T, body string, size uint8) {
-		harmOf(t, "PUT /c", body, int(size)+1)
-		harmOf(t, "POST /commit", body, int(size)+1)
-		harmOf(t, "POST /query", body, int(size)+1)
-		harmful := harmOf(t, "POST /add", body, int(size)+1) != ""
+		harmOf(t, "update_collection", body, int(size)+1)
+		harmOf(t, "collection_conditional_commit", body, int(size)+1)
+		harmOf(t, "collection_query", body, int(size)+1)
+		harmful := harmOf(t, "collection_add", body, int(size)+1) != ""
 		if !json.Valid([]byte(body)) || !utf8.ValidString(body) || !strings.ContainsAny(strings.TrimSpace(body)[:1], "{[") {
 			return
 		}
@@ -294,7 +293,7 @@ func BenchmarkGuard(b *testing.B) {
 		repeated(`"`+strings.Repeat(`A line with a \"word\" in it.\n`, 30)+`%d"`, 5000), repeated(`{"source":"a.pdf","page":%d}`, 5000))
 	b.SetBytes(int64(len(body)))
 	for b.Loop() {
-		if _, err := io.Copy(io.Discard, SingleNode.Guard("POST", "/add", bytes.NewReader(body))); err != nil {
+		if _, err := io.Copy(io.Discard, SingleNode.Guard("collection_add", bytes.NewReader(body))); err != nil {
 			b.Fatal(err)
 		}
 	}

@@ -1,18 +1,18 @@
-// Package overlap repeats a read that a concurrent write has made fail.
+// Package overlap keeps the requests to one collection apart where Chroma lacks a lock.
 //
 // A single node first reads the IDs that match from SQLite, and then looks each one up in the vector index. A write
 // changes SQLite first, and then the index. No lock covers both steps, so a read can miss an ID that was deleted or
 // added in between. SQLite's WAL mode makes that likely, because a write no longer waits for the running reads.
+//
+// The first write sets the dimension of a collection. If two such writes run together with different dimensions, Chroma
+// accepts both, and cuts the longer vectors.
 package overlap
 
 import (
 	"bytes"
 	"context"
-	"io"
 	"net/http"
 	"slices"
-	"sync"
-	"time"
 
 	"github.com/function-chroma/function-chroma/agent/proxy/buffer"
 )
@@ -26,6 +26,8 @@ const (
 	Other Kind = iota
 	Read
 	Write
+	// firstWrite goes to a collection without a dimension.
+	firstWrite
 )
 
 // A Use of a collection by a request.
@@ -38,39 +40,41 @@ type Use struct {
 // The limits of the bodies that wait for a repetition. A search with 100 vectors of 1,536 dimensions has 3 MiB.
 const mostBytes, largestBody = 16 << 20, 4 << 20
 
-// A read that always fails, for example because it names a missing ID, must not keep the writes waiting for long. So
-// only the first attempts can begin later than longestRepetition.
-const firstAttempts, longestRepetition = 3, 2 * time.Second
-
-// A Transport sends a failed read again while the writes to its collection wait. So it succeeds however many writes
-// there are. Reads that succeed at once, and other collections, wait for nothing.
+// A Transport sends a read again if a write has made it fail, while the writes to its collection wait. So it succeeds
+// however many writes there are. Reads that succeed at once, and other collections, wait for nothing.
 type Transport struct {
-	next     http.RoundTripper
-	useOf    func(*http.Request) Use
-	attempts int
-	turns    turns
-	memory   buffer.Budget
+	next         http.RoundTripper
+	useOf        func(*http.Request) Use
+	hasDimension func(ctx context.Context, collection string) bool
+	turns        turns
+	memory       buffer.Budget
 }
 
-// NewTransport sends a read up to a number of times. The second attempt can fail only because of a write that takes
-// another way to the server, or whose client has left.
-func NewTransport(next http.RoundTripper, useOf func(*http.Request) Use, attempts int) *Transport {
+// NewTransport must carry all writes to the server. The next transport must return only when a write has ended.
+func NewTransport(
+	next http.RoundTripper, useOf func(*http.Request) Use, hasDimension func(context.Context, string) bool,
+) *Transport {
 	return &Transport{
-		next: next, useOf: useOf, attempts: attempts, memory: buffer.Budget{Most: mostBytes, Largest: largestBody},
+		next: next, useOf: useOf, hasDimension: hasDimension, memory: buffer.Budget{Most: mostBytes, Largest: largestBody},
 	}
 }
 
 // RoundTrip implements http.RoundTripper.
 func (t *Transport) RoundTrip(request *http.Request) (*http.Response, error) {
-	use := t.useOf(request)
-	if use.Kind == Other {
+	switch use := t.useOf(request); {
+	case use.Kind == Other:
 		return t.next.RoundTrip(request) //nolint:wrapcheck // The caller looks at it.
+	case use.Kind == Read:
+		return t.read(request, use)
+	case !t.hasDimension(request.Context(), use.Collection):
+		return t.inTurn(request, Use{Kind: firstWrite, Collection: use.Collection})
+	default:
+		return t.inTurn(request, use)
 	}
-	// Chroma has done all its work when the response begins.
-	turn, endTurn := context.WithCancel(request.Context())
-	defer endTurn()
-	awaitTurn := sync.OnceValue(func() error { return t.turns.await(turn, use) })
-	if use.Kind == Read && request.GetBody == nil {
+}
+
+func (t *Transport) read(request *http.Request, use Use) (*http.Response, error) {
+	if request.GetBody == nil {
 		body, err := t.memory.Read(request)
 		defer t.memory.Release(body)
 		if err != nil {
@@ -82,33 +86,32 @@ func (t *Transport) RoundTrip(request *http.Request) (*http.Response, error) {
 			request.Header.Del("Expect")
 		}
 	}
-	if use.Kind == Read && request.GetBody != nil {
-		return t.repeat(request, awaitTurn)
+	if request.GetBody == nil { // A read that cannot be repeated takes its turn at once, like a write.
+		return t.inTurn(request, use)
 	}
-	// A read that cannot be repeated takes its turn at once, like a write.
-	if request.Body != nil && request.Body != http.NoBody {
-		request = request.WithContext(request.Context())
-		request.Body = &gatedBody{ReadCloser: request.Body, left: request.ContentLength, awaitTurn: awaitTurn}
+	metWrite := t.turns.watch(use.Collection)
+	response, err := t.next.RoundTrip(request)
+	// Without a write, the read would fail again, for example because it names a missing ID.
+	if !metWrite() || err != nil || !missesRecord(response) {
+		return response, err //nolint:wrapcheck // The caller looks at it.
 	}
-	return t.next.RoundTrip(request) //nolint:wrapcheck // The caller looks at it.
+	_ = response.Body.Close()
+	request = request.WithContext(request.Context())
+	if request.Body, err = request.GetBody(); err != nil {
+		return nil, err //nolint:wrapcheck // A body in memory does not fail.
+	}
+	return t.inTurn(request, use)
 }
 
-func (t *Transport) repeat(request *http.Request, awaitTurn func() error) (*http.Response, error) {
-	for attempt, began := 1, time.Now(); ; attempt++ {
-		response, err := t.next.RoundTrip(request)
-		isLast := attempt >= t.attempts || attempt >= firstAttempts && time.Since(began) > longestRepetition
-		if err != nil || isLast || !missesRecord(response) {
-			return response, err //nolint:wrapcheck // The caller looks at it.
-		}
-		_ = response.Body.Close()
-		if err := awaitTurn(); err != nil {
-			return nil, err
-		}
-		request = request.WithContext(request.Context())
-		if request.Body, err = request.GetBody(); err != nil {
-			return nil, err //nolint:wrapcheck // A body in memory does not fail.
-		}
+// inTurn sends a request when its turn has come. Chroma has done all its work when the response begins.
+func (t *Transport) inTurn(request *http.Request, use Use) (*http.Response, error) {
+	turn, endTurn := context.WithCancel(context.WithoutCancel(request.Context()))
+	defer endTurn()
+	gated, err := buffer.Gated(request, func() error { return t.turns.await(request.Context(), turn, use) })
+	if err != nil {
+		return nil, err
 	}
+	return t.next.RoundTrip(gated) //nolint:wrapcheck // The caller looks at it.
 }
 
 // missesRecord says whether the index lacked something that SQLite had. A damaged index gives the same errors.
@@ -119,24 +122,4 @@ func missesRecord(response *http.Response) bool {
 	text := buffer.PeekError(response)
 	errors := []string{"Error finding id", "Error getting embedding", "Error querying knn", "Nothing found on disk"}
 	return slices.ContainsFunc(errors, func(message string) bool { return bytes.Contains(text, []byte(message)) })
-}
-
-// A gatedBody keeps its last bytes until its turn has come. The server does nothing without them, so a slow client
-// keeps no other request waiting.
-type gatedBody struct {
-	io.ReadCloser
-
-	// left is negative if the length is unknown.
-	left      int64
-	awaitTurn func() error
-}
-
-func (b *gatedBody) Read(part []byte) (int, error) {
-	n, err := b.ReadCloser.Read(part)
-	if b.left -= int64(n); b.left == 0 || err == io.EOF {
-		if err := b.awaitTurn(); err != nil {
-			return 0, err
-		}
-	}
-	return n, err //nolint:wrapcheck // It is the error of the client.
 }

@@ -1,6 +1,7 @@
 package overlap
 
 import (
+	"context"
 	"io"
 	"net/http"
 	"path"
@@ -65,23 +66,13 @@ func TestReadBesideEndlessWrites(t *testing.T) {
 		"SmallChunked":    {size: 10, chunked: true, want: want{"", []string{"query", "query"}, 10}},
 		"TooLargeToKeep":  {size: 2 * largestBody, want: want{"", []string{"query"}, 10}},
 		"TooLargeChunked": {size: 2 * largestBody, chunked: true, want: want{"", []string{"query"}, 10}},
-		"DamagedIndex":    {size: 10, broken: true, want: want{"Error finding id", []string{"query", "query", "query"}, 10}},
+		"DamagedIndex":    {size: 10, broken: true, want: want{"Error finding id", []string{"query", "query"}, 10}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				server := &slowServer{writes: map[string]int{}, damaged: test.broken}
-				transport := NewTransport(server, useOf, 20)
-				send := func(path string, body io.Reader, length int) string {
-					request, _ := http.NewRequestWithContext(t.Context(), http.MethodPost, path, io.NopCloser(body))
-					request.ContentLength = int64(length)
-					response, err := transport.RoundTrip(request)
-					if err != nil {
-						return err.Error()
-					}
-					defer response.Body.Close()
-					text, _ := io.ReadAll(response.Body)
-					return string(text)
-				}
+				transport := NewTransport(server, useOf, func(context.Context, string) bool { return true })
+				send := func(path string, body io.Reader, length int) string { return send(t, transport, path, body, length) }
 				began, got := time.Now(), want{}
 				var clients sync.WaitGroup
 				for _, collection := range []string{"/own", "/other"} {
@@ -112,4 +103,72 @@ func TestReadBesideEndlessWrites(t *testing.T) {
 			})
 		})
 	}
+}
+
+func send(t *testing.T, transport *Transport, path string, body io.Reader, length int) string {
+	t.Helper()
+	request, _ := http.NewRequestWithContext(t.Context(), http.MethodPost, path, io.NopCloser(body))
+	request.ContentLength = int64(length)
+	response, err := transport.RoundTrip(request)
+	if err != nil {
+		return err.Error()
+	}
+	defer response.Body.Close()
+	text, _ := io.ReadAll(response.Body)
+	return string(text)
+}
+
+// TestReadIsRepeatedOnlyAfterWrite has a read from second 2 to second 5 that always fails.
+func TestReadIsRepeatedOnlyAfterWrite(t *testing.T) {
+	for name, test := range map[string]struct {
+		path  string
+		at    time.Duration
+		reads int
+	}{
+		"Before":          {"/own/write", 0, 1},
+		"AtItsStart":      {"/own/write", 1500 * time.Millisecond, 2},
+		"Within":          {"/own/write", 3 * time.Second, 2},
+		"AtItsEnd":        {"/own/write", 4500 * time.Millisecond, 2},
+		"After":           {"/own/write", 6 * time.Second, 1},
+		"OtherCollection": {"/other/write", 3 * time.Second, 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				server := &slowServer{writes: map[string]int{}, damaged: true}
+				transport := NewTransport(server, useOf, func(context.Context, string) bool { return true })
+				var writer sync.WaitGroup
+				writer.Go(func() { time.Sleep(test.at); send(t, transport, test.path, strings.NewReader("{}"), 2) })
+				time.Sleep(2 * time.Second)
+				send(t, transport, "/own/read", strings.NewReader("query"), 5)
+				if writer.Wait(); len(server.reads) != test.reads {
+					t.Errorf("want %d attempts, got %d", test.reads, len(server.reads))
+				}
+			})
+		})
+	}
+}
+
+// TestFirstWritesGoAlone has three writers that write twice each. A write takes a second.
+func TestFirstWritesGoAlone(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		server := &slowServer{writes: map[string]int{}}
+		transport := NewTransport(server, useOf, func(_ context.Context, collection string) bool {
+			server.mutex.Lock()
+			defer server.mutex.Unlock()
+			return server.writes[collection] > 0
+		})
+		began, ended := time.Now(), make(chan float64, 6)
+		for range 3 {
+			go func() {
+				for range 2 {
+					send(t, transport, "/own/write", strings.NewReader("{}"), 2)
+					ended <- time.Since(began).Seconds()
+				}
+			}()
+		}
+		got := []float64{<-ended, <-ended, <-ended, <-ended, <-ended, <-ended}
+		if diff := cmp.Diff([]float64{1, 2, 3, 4, 4, 4}, got); diff != "" {
+			t.Errorf("seconds until each write has ended: -want, +got:\n%s", diff)
+		}
+	})
 }

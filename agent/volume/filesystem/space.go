@@ -39,6 +39,15 @@ func Read(folder string) (Space, error) {
 	return d, nil
 }
 
+// Available bytes of the disk with a folder. It is faster than Read, and can be less than the free space.
+func Available(folder string) (float64, error) {
+	found := unix.Statfs_t{}
+	if err := unix.Statfs(folder, &found); err != nil {
+		return 0, fmt.Errorf("cannot read the free space: %w", err)
+	}
+	return float64(found.Bavail) * float64(found.Bsize), nil
+}
+
 // Scarce says whether the volume is too full to complete a log that lacks records.
 func (d Space) Scarce() bool { return d.Free+d.FreePages < report.LeastFree*d.Size }
 

@@ -1,6 +1,7 @@
 package sqlite
 
 import (
+	"maps"
 	"os"
 	"slices"
 	"sync"
@@ -20,6 +21,8 @@ type shared struct {
 	connections int
 	// spare files, which no handle uses now.
 	spare []*os.File
+	// observed files are open only for reading, by their paths.
+	observed map[string]*os.File
 	// excluding is locked by the handle that keeps readers out. Two such handles would wait for each other.
 	excluding sync.Mutex
 }
@@ -28,7 +31,7 @@ func (s *connectionSet) add(database string) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	if s.databases[database] == nil {
-		s.databases[database] = &shared{}
+		s.databases[database] = &shared{observed: map[string]*os.File{}}
 	}
 	s.databases[database].connections++
 }
@@ -43,7 +46,7 @@ func (s *connectionSet) remove(database string) {
 	if open.connections--; open.connections > 0 {
 		return
 	}
-	for _, file := range open.spare {
+	for _, file := range slices.AppendSeq(open.spare, maps.Values(open.observed)) {
 		_ = file.Close() // It has only locks.
 	}
 	delete(s.databases, database)
@@ -65,6 +68,28 @@ func (s *connectionSet) borrow(database, path string) (*os.File, error) {
 		}
 	}
 	return os.OpenFile(path, os.O_RDWR, 0)
+}
+
+// observe a file of a database with a connection. All callers share the file, and must not lock or close it.
+func (s *connectionSet) observe(database, path string) (*os.File, error) {
+	wanted, err := os.Stat(path)
+	if err != nil {
+		return nil, err
+	}
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	observed := s.databases[database].observed
+	if file := observed[path]; file != nil {
+		if found, err := file.Stat(); err != nil || os.SameFile(found, wanted) {
+			return file, err
+		}
+	}
+	// The garbage collector closes a file that was replaced, as soon as no caller uses it.
+	file, err := os.Open(path)
+	if err == nil {
+		observed[path] = file
+	}
+	return file, err
 }
 
 // giveBack a file without locks, before the handle closes its connections. It can be nil.

@@ -27,7 +27,7 @@ func TestStoredKeys(t *testing.T) {
 		"suspectVectors": true, "warnUntil": 4, "logComplete": true, "wholeLog": true, "historyShortened": true,
 		"onlyInLog": true, "compactionFailure": "failure", "checkAll": true,
 		"host": {"boot": "a", "pvc": "1"}, "keepLog": true, "tuning": "Standard", "firstStart": 2, "reportedStart": 3, "prepared": {"state": "Intact"}, "doubt": "doubt",
-		"stall": {"collections": ["docs"], "restart": true, "torn": true}, "changed": true, "synced": "digest",
+		"stall": {"collections": ["docs"], "restart": true, "torn": true}, "changed": true, "synced": "digest", "leftWAL": true,
 		"needs": {"size": 400, "fileSystem": 200, "full": true}, "unshrunk": 5
 	}`
 	full, folder := fullState(), t.TempDir()

@@ -95,6 +95,8 @@ type Start struct {
 	Changed bool `json:"changed,omitempty"`
 	// Synced is a digest of the index files, which the agent has synced after the last server had ended.
 	Synced string `json:"synced,omitempty"`
+	// LeftWAL says that the agent has ended SQLite's WAL mode after the last server, so the next start resumes it.
+	LeftWAL bool `json:"leftWAL,omitempty"`
 }
 
 // LastingOn returns the lasting facts for a start on a host. A clone has had no backup and no restart yet.

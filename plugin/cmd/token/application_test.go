@@ -118,10 +118,12 @@ func runPod(t *testing.T, s *fixture.Server, program server.Program) (port strin
 	if err != nil {
 		t.Fatal(err)
 	}
-	handler := proxy.New(address, proxy.NewTokens(folders[whole], folders[limited], func(err error) { t.Log(err) }),
-		func(ctx context.Context, id string, found func(id, tenant, database string)) error {
+	handler := proxy.New(address, proxy.Node{
+		Tokens: proxy.NewTokens(folders[whole], folders[limited], func(err error) { t.Log(err) }),
+		Owners: func(ctx context.Context, id string, found func(id, tenant, database string)) error {
 			return chromadb.Owners(ctx, data, id, found)
-		})
+		},
+	})
 	certificate, folder := selfSigned(t), t.TempDir()
 	mounted.Secret(t, folder, certificate)
 	s.Add(fixture.Secret("demo-tls", certificate))

@@ -2,7 +2,6 @@ package watch
 
 import (
 	"context"
-	"io"
 	"os"
 	"path/filepath"
 	"testing"
@@ -12,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/agent/termination"
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
 
 const (
@@ -87,32 +87,38 @@ func TestEachStatusIsReportedOnce(t *testing.T) {
 			changes: map[time.Duration]string{time.Second: statusDeleted, 95 * time.Second: statusIntact}, want: []string{statusDeleted, statusIntact, statusIntact},
 		},
 	}
-	containers := map[string]func(context.Context, relayingPod){
-		"Watch": func(ctx context.Context, p relayingPod) {
-			newSidecar(Watch{Relay: p.Relay, Folder: p.folder}).keep(ctx, func(err error) { p.t.Error(err) })
-		},
-		"Report": func(ctx context.Context, p relayingPod) {
-			if err := (Watch{Relay: p.Relay, Report: p.folder}).Run(ctx, io.Discard); err != nil {
-				p.t.Error(err)
-			}
-		},
-	}
 	for name, tc := range cases {
-		for container, run := range containers {
-			t.Run(name+container, func(t *testing.T) {
-				synctest.Test(t, func(t *testing.T) {
-					p := newRelayingPod(t, tc.prepared)
-					for after, status := range tc.changes {
-						time.AfterFunc(after, func() { p.change(status) })
-					}
-					got := p.restartAlways(func(ctx context.Context) { run(ctx, p) })
-					if diff := cmp.Diff(tc.want, got); diff != "" {
-						t.Errorf("\n%s\ntermination messages: -want, +got:\n%s", tc.reason, diff)
-					}
-				})
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				p := newRelayingPod(t, tc.prepared)
+				for after, status := range tc.changes {
+					time.AfterFunc(after, func() { p.change(status) })
+				}
+				if diff := cmp.Diff(tc.want, p.reports(func(err error) { t.Error(err) })); diff != "" {
+					t.Errorf("\n%s\ntermination messages: -want, +got:\n%s", tc.reason, diff)
+				}
 			})
-		}
+		})
 	}
+}
+
+// reports of the container report in five minutes.
+func (p relayingPod) reports(log func(error)) []string {
+	watch := sidecarWith(Watch{Relay: p.Relay, Folder: p.folder})
+	return p.restartAlways(func(ctx context.Context) {
+		Report{Relay: p.Relay}.awaitChange(ctx, func(context.Context) current { return watch.current() }, log)
+	})
+}
+
+func TestFailedPrepareLeavesNoPromise(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newRelayingPod(t, statusIntact)
+		must(t, p.KeepUnstored(&v1alpha1.VolumeStatus{State: v1alpha1.VolumeNotChecked, Message: "no space", Fault: v1alpha1.FaultDiskFull}))
+		const want = `{"state":"NotChecked","message":"no space","fault":"DiskFull"}`
+		if diff := cmp.Diff([]string{want, want}, p.reports(func(err error) { t.Error(err) })); diff != "" {
+			t.Errorf("-want, +got:\n%s", diff)
+		}
+	})
 }
 
 func TestProxyRunsOnAfterChange(t *testing.T) {
@@ -120,23 +126,22 @@ func TestProxyRunsOnAfterChange(t *testing.T) {
 		p := newRelayingPod(t, statusIntact)
 		p.change(statusDeleted)
 		got := p.restartAlways(func(ctx context.Context) {
-			newSidecar(Watch{Relay: p.Relay, Folder: p.folder, Tokens: "/tokens"}).keep(ctx, func(err error) { t.Error(err) })
+			sidecarWith(Watch{Relay: p.Relay, Folder: p.folder}).keep(ctx, func(err error) { t.Error(err) })
 		})
 		if len(got) != 1 {
 			t.Errorf("want the proxy to end only with its Pod, got the ends %q", got)
-		}
-		if !(Watch{Relay: p.Relay}).passStatus(p.folder, func(err error) { t.Error(err) }) {
-			t.Error("the other container does not report the status")
 		}
 	})
 }
 
 func TestRelayWithoutItsFileCausesNoRestarts(t *testing.T) {
-	p := newRelayingPod(t, statusIntact)
-	p.Relayed = filepath.Join(t.TempDir(), "missing", "relayed")
-	p.change(statusDeleted)
-	var logged error
-	if (Watch{Relay: p.Relay}).passStatus(p.folder, func(err error) { logged = err }) || logged == nil {
-		t.Errorf("want an error in the log, and no end, got the error %v", logged)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		p := newRelayingPod(t, statusIntact)
+		p.Relayed = filepath.Join(t.TempDir(), "missing", "relayed")
+		p.change(statusDeleted)
+		var logged error
+		if ends := p.reports(func(err error) { logged = err }); len(ends) != 1 || logged == nil {
+			t.Errorf("want an error in the log, and only the end of the Pod, got the error %v and the ends %q", logged, ends)
+		}
+	})
 }

@@ -1,0 +1,74 @@
+package proxy
+
+import (
+	"context"
+	"net"
+	"net/http"
+	"net/url"
+
+	"github.com/function-chroma/function-chroma/agent/fault"
+	"github.com/function-chroma/function-chroma/agent/proxy/commit"
+	"github.com/function-chroma/function-chroma/agent/proxy/exact"
+	"github.com/function-chroma/function-chroma/agent/proxy/harm"
+	"github.com/function-chroma/function-chroma/agent/proxy/overlap"
+	"github.com/function-chroma/function-chroma/internal/token"
+)
+
+// A Node is a single-node server, with what the agent can read of its volume.
+type Node struct {
+	// Tokens is nil if the server is open to everyone. Limited tokens need Owners.
+	Tokens *Tokens
+	Owners FindOwners
+	// HasDimension reads whether a collection has had its first write. It can be nil.
+	HasDimension func(ctx context.Context, id string) bool
+	// Commits confirms the writes. It is from NewCommits, or nil for a server whose volume is elsewhere.
+	Commits *commit.Transport
+	// Searcher for filters with few matches. It can be nil.
+	Searcher *exact.Searcher
+}
+
+// NewCommits returns the transport for all requests to a single node, also for those of the agent itself.
+func NewCommits(folder string, monitor *fault.Monitor) *commit.Transport {
+	return commit.NewTransport(NoticingEnds(NewTransport(&net.Dialer{})), commitUseOf, folder, monitor)
+}
+
+// New returns a proxy for a single node. It tells the observers about each request.
+func New(server *url.URL, node Node, observers ...func(Request)) http.Handler {
+	transport, refusal := NoticingEnds(NewTransport(&net.Dialer{})), func() error { return nil }
+	if node.Commits != nil {
+		transport, refusal = node.Commits, node.Commits.Refusal
+	}
+	transport = overlap.NewTransport(transport, overlapUseOf, (&dimensions{read: node.HasDimension}).has)
+	if node.Searcher != nil { // It sees only requests that a token permits, and reads only their collection.
+		transport = node.Searcher.Before(transport, searchedBy)
+	}
+	return newProxy(server, backend{
+		kind: harm.SingleNode, transport: transport, refusal: refusal,
+		find: func(token.Scope) FindOwners { return node.Owners },
+	}, node.Tokens, observers)
+}
+
+func commitUseOf(request *http.Request) commit.Use {
+	called := callIn(request)
+	isSafe := request.Method == http.MethodGet || request.Method == http.MethodHead || request.Method == http.MethodOptions
+	return commit.Use{Writes: called.effect != Reads && !isSafe, Collection: called.records}
+}
+
+func overlapUseOf(request *http.Request) overlap.Use {
+	switch called := callIn(request); {
+	case called.records == "":
+		return overlap.Use{}
+	case called.effect == Reads:
+		return overlap.Use{Kind: overlap.Read, Collection: called.records}
+	default:
+		return overlap.Use{Kind: overlap.Write, Collection: called.records}
+	}
+}
+
+// searchedBy returns the ID of the collection that a request searches with query. Empty: it is another request.
+func searchedBy(request *http.Request) string {
+	if called := callIn(request); called.name == "collection_query" {
+		return called.records
+	}
+	return ""
+}
