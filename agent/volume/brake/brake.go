@@ -1,71 +1,27 @@
-// Package brake lets the server refuse additions before its volume is full.
-//
-// A fast import can fill a volume between two looks of the agent. So the agent stores a budget in the database, and a
-// trigger charges each new entry of the log against it. That needs no proxy.
 package brake
 
 import (
+	"bytes"
 	"context"
+	"errors"
 	"fmt"
-	"strings"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 )
 
 // Names is the pattern of the table and the triggers, for SQLite's GLOB.
 const Names = "function_chroma_budget*"
 
-// lease is how long a budget counts. It ends by itself, so that an agent that does not run stops no writes.
-const lease = 10 * time.Minute
+// noRoom is the part of Message by which the proxy knows it.
+const noRoom = " has no room for this write, so nothing was written. "
 
-// cost of an entry at worst, while its request runs. The vector is in the log, in the WAL and in the index. The ID, the
-// document and the metadata are also in tables, in SQL indexes and in the full-text index, and all of that in the WAL.
-const cost = `(1000 + 3 * coalesce(length(new.vector), 0)
-	+ 20 * (length(CAST(new.id AS BLOB)) + coalesce(length(CAST(new.metadata AS BLOB)), 0)))`
-
-// schema has the triggers. Only the server adds entries without a number, which is -1 in such a trigger.
-//
-//   - The first write to a collection sets its dimension, and creates an index with room for 100 vectors.
-//   - The server first commits a request to the log, and then applies it. If that does not fit into the WAL, each later
-//     request to the collection fails. So pending counts the entries until the server has moved its position.
-//   - The server deletes a collection in one transaction, without the log. A pause refuses that too.
-//   - Each server adds a row to acquire_write when it starts. That deletes the budget, unless the agent has prepared
-//     this start. So the brake never stops Chroma on a copy of the folder.
-const schema = `
-CREATE TABLE IF NOT EXISTS function_chroma_budget (id INTEGER PRIMARY KEY,
-	bytes INTEGER, batch INTEGER, until INTEGER, starts INTEGER, pending INTEGER);
-CREATE TRIGGER IF NOT EXISTS function_chroma_budget_spent BEFORE INSERT ON embeddings_queue
-WHEN new.rowid < 0 AND new.operation != %[1]d BEGIN
-	SELECT RAISE(ABORT, '%[2]s') FROM function_chroma_budget
-	WHERE (pending >= batch OR bytes < ` + cost + `) AND until > unixepoch();
-	UPDATE function_chroma_budget SET pending = pending + 1, bytes = bytes - ` + cost + `;
-END;
-CREATE TRIGGER IF NOT EXISTS function_chroma_budget_index AFTER UPDATE OF dimension ON collections
-WHEN old.dimension IS NULL BEGIN
-	UPDATE function_chroma_budget SET bytes = bytes - 100 * (250 + 4 * coalesce(new.dimension, 0));
-END;
-CREATE TRIGGER IF NOT EXISTS function_chroma_budget_deleting BEFORE INSERT ON embeddings_queue
-WHEN new.rowid < 0 AND new.operation = %[1]d BEGIN
-	SELECT RAISE(ABORT, '%[4]s') FROM function_chroma_budget WHERE batch = 0 AND until > unixepoch();
-	SELECT RAISE(ABORT, '%[3]s') FROM function_chroma_budget WHERE pending >= batch AND until > unixepoch();
-	UPDATE function_chroma_budget SET pending = pending + 1;
-END;
-CREATE TRIGGER IF NOT EXISTS function_chroma_budget_dropping BEFORE DELETE ON collections BEGIN
-	SELECT RAISE(ABORT, '%[4]s') FROM function_chroma_budget WHERE batch = 0 AND until > unixepoch();
-END;
-CREATE TRIGGER IF NOT EXISTS function_chroma_budget_applied BEFORE INSERT ON max_seq_id BEGIN
-	UPDATE function_chroma_budget SET pending = 0 WHERE pending > 0;
-END;
-CREATE TRIGGER IF NOT EXISTS function_chroma_budget_ended AFTER INSERT ON acquire_write BEGIN
-	DELETE FROM function_chroma_budget WHERE starts = 0;
-	UPDATE function_chroma_budget SET starts = starts - 1;
-END;`
+// IsRefusal says whether the answer of a server has the Message.
+func IsRefusal(answer []byte) bool { return bytes.Contains(answer, []byte(noRoom)) }
 
 // Message is the error for an addition. The volume is its PVC, as NAMESPACE/NAME, or its folder.
 func Message(volume string) string {
-	return "The volume " + volume + " has no room for this write, so nothing was written. " +
+	return "The volume " + volume + noRoom +
 		"If a backup is running, repeat the write after it. " +
 		"Otherwise enlarge the volume, delete records, or send smaller batches. Reads still work. " +
 		"To see the next step: kubectl chroma status"
@@ -77,15 +33,17 @@ func MessageForDeletion(volume string) string {
 		"Delete them by their IDs in smaller batches, or enlarge the volume."
 }
 
-// MessageForPause is the error for a deletion while a Guard pauses all changes.
+// MessageForPause is the error for a deletion while a Guard pauses all changes. The cause can be a long reader, or
+// another program that has filled the disk, and the trigger does not know which.
 func MessageForPause(volume string) string {
-	return "The volume " + volume + " has no room for more deletions while a backup or another long read runs, " +
-		"so nothing was deleted. Repeat the request in a minute, or enlarge the volume."
+	return "The volume " + volume + " has no room for the journal of more deletions, so nothing was deleted. " +
+		"Repeat the request in a minute. If it is refused again, enlarge the volume or free space on its disk. " +
+		"To see the next step: kubectl chroma status"
 }
 
 // A Budget is what the server may still write.
 type Budget struct {
-	// Bytes that new entries may take.
+	// Bytes that writes may take.
 	Bytes int64
 	// Batch is the number of records that one request may write or delete. It is 0 during a pause.
 	Batch int64
@@ -95,9 +53,9 @@ type Budget struct {
 	Starts int64
 }
 
-// Read the budget. A brake that has lost a part counts as none.
+// Read the budget. A brake that has lost a part, or is from an earlier release, counts as none.
 func Read(ctx context.Context, db sqlite.Reader) (found Budget, err error) {
-	if complete, err := chromadb.HasSchema(ctx, db, schema); err != nil || !complete {
+	if complete, err := isComplete(ctx, db); err != nil || !complete {
 		return Budget{}, err
 	}
 	err = db.Each(ctx, func(row sqlite.Scanner) error {
@@ -109,16 +67,13 @@ func Read(ctx context.Context, db sqlite.Reader) (found Budget, err error) {
 	return found, err
 }
 
-// Write a budget. The zero Budget removes all parts of the brake.
+// Write a budget. The zero Budget ends the brake. Its empty table stays, because no write beside a server can drop one.
 func Write(ctx context.Context, db sqlite.Writer, budget Budget, volume string) error {
 	if budget.Until.IsZero() {
-		return Remove(ctx, db)
+		return end(ctx, db)
 	}
-	volume = strings.ReplaceAll(volume, "'", "''")
 	return db.Transaction(ctx, func() error {
-		script := fmt.Sprintf(schema, chromadb.OpDelete,
-			Message(volume), MessageForDeletion(volume), MessageForPause(volume))
-		if err := db.Exec(ctx, script); err != nil {
+		if err := install(ctx, db, volume); err != nil {
 			return fmt.Errorf("cannot limit the writes to a full volume: %w", err)
 		}
 		return db.Exec(ctx, `INSERT OR REPLACE INTO function_chroma_budget VALUES (1, ?, ?, ?, ?, 0)`,
@@ -140,12 +95,24 @@ func IsPaused(ctx context.Context, db sqlite.Reader) (bool, error) {
 	return stored.Batch == 0 && stored.Until.After(time.Now()), err
 }
 
-// Remove the brake. It writes nothing if there is none.
-func Remove(ctx context.Context, db sqlite.Writer) error {
+// end the brake beside a server.
+func end(ctx context.Context, db sqlite.Writer) error {
+	if exists, err := db.Has(ctx, table, "id"); err != nil || !exists {
+		return err
+	}
+	return db.Transaction(ctx, func() error {
+		return errors.Join(drop(ctx, db, table+"_*"), db.Exec(ctx, `DELETE FROM `+table))
+	})
+}
+
+// Remove all parts of the brake while no server runs. It writes nothing if there are none.
+func Remove(ctx context.Context, db sqlite.Writer) error { return drop(ctx, db, Names) }
+
+func drop(ctx context.Context, db sqlite.Writer, pattern string) error {
 	script := ""
 	err := db.Each(ctx, func(row sqlite.Scanner) error { return row.Scan(&script) }, `
 		SELECT coalesce(group_concat(format('DROP %s IF EXISTS "%w"', type, name), ';'), '')
-		FROM sqlite_schema WHERE name GLOB ?`, Names)
+		FROM sqlite_schema WHERE name GLOB ?`, pattern)
 	if err != nil || script == "" {
 		return err
 	}

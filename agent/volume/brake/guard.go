@@ -11,13 +11,6 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 )
 
-const (
-	// A Guard looks at the size of the WAL between these intervals.
-	shortestInterval, longestInterval = 10 * time.Millisecond, 250 * time.Millisecond
-	// tight is the space below which the interval gets shorter. Chroma needs a few seconds to write that much.
-	tight = 256 << 20
-)
-
 // A Guard keeps the WAL small, and keeps it from filling the volume. A budget cannot do that: no trigger knows whether
 // a reader keeps SQLite from reusing the WAL.
 //

@@ -6,37 +6,41 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
 )
 
-// nearEnd is the room below which a volume gets the brake. No client writes that much between two looks of the agent.
-const nearEnd = 2 << 30
-
 // reserve is the space that additions leave free, for deletions, journals and restarts.
-func reserve(disk filesystem.Space) float64 { return min(disk.Size/10, 4<<30) }
+func reserve(disk filesystem.Space) float64 { return min(disk.Size/reserveParts, largestReserve) }
+
+// margin is the part of the reserve that the last additions may take.
+func margin(disk filesystem.Space) float64 { return reserve(disk) / marginParts }
 
 // unclaimed is the space that is still free after the next checkpoint. A checkpoint copies new pages into the database
 // before the WAL can shrink, so they briefly take their space twice.
 func unclaimed(disk filesystem.Space) float64 { return max(0, disk.Free-disk.NewPages) }
 
 // Room returns the bytes that additions may still take, given those that the indexes have yet to save. It can be
-// negative. The free pages of the database count, but half of the reserve must stay outside it. At most a third of an
-// addition goes there, into an index.
+// negative. The free pages of the database count, but an index cannot use them, and must not take more of the reserve
+// than the margin.
 func Room(disk filesystem.Space, unsaved int64) int64 {
 	outside := unclaimed(disk) - float64(unsaved)
-	return int64(min(outside+disk.FreePages-reserve(disk), 3*(outside-reserve(disk)/2)))
+	return int64(min(outside+disk.FreePages-reserve(disk), indexParts*(outside-reserve(disk)+margin(disk))))
 }
 
 // IsFarFromFull says whether a volume needs no brake, and loses the one that it has.
-func IsFarFromFull(disk filesystem.Space) bool { return Room(disk, 0) > 2*nearEnd }
+func IsFarFromFull(disk filesystem.Space) bool { return Room(disk, 0) > farFromEnd }
 
 // A Situation is what decides the next budget.
 type Situation struct {
 	Disk    filesystem.Space
 	Unsaved int64
+	// Unapplied is the cost of the running requests. Only a budget that would grow depends on it.
+	Unapplied int64
 	// WAL is the size of its file.
 	WAL    int64
 	Tables Tables
 	Stored Budget
 	// Paused says that the Guard has paused all changes of records.
 	Paused bool
+	// Waiting is the demand of a refused request. Zero: there is none.
+	Waiting Demand
 	// WasFull is the last result.
 	WasFull bool
 	Now     time.Time
@@ -51,32 +55,38 @@ func (b Budget) LessSpent(before, now Budget) Budget {
 	return b
 }
 
-// Plan returns the next budget, and whether the volume is full. The budget is the stored one unless that is far off,
-// because each write beside the server makes its requests wait.
-//
-// The budget reaches into the reserve. Otherwise the last batch of a client would be refused while the agent
-// still sees room, and nobody would report a full volume. Half of that margin keeps it from changing back at once.
+// Plan returns the next budget, and whether the volume is full. The budget is the stored one unless that is far off, or
+// only the new one suffices for the waiting request.
 func Plan(s Situation) (next Budget, full bool) {
-	room, margin := Room(s.Disk, s.Unsaved), int64(reserve(s.Disk)/2)
+	room, margin := Room(s.Disk, s.Unsaved), int64(margin(s.Disk))
 	if IsFarFromFull(s.Disk) || s.Stored.Until.IsZero() && room > nearEnd {
 		return Budget{}, false
 	}
-	until := s.Now.Add(lease).Truncate(time.Second)
-	next = Budget{Bytes: room + margin, Until: until}
+	// The spare space always counts, because the Guard empties a WAL beyond its share.
+	forWAL := max(unclaimed(s.Disk), float64(ShareOfWAL(s.Disk, s.WAL, s.Unsaved).Spare))
+	// One request can spend the whole budget, and free pages of the database do not help its WAL.
+	next = Budget{Bytes: min(room+margin, int64(forWAL/outsidePart)), Until: s.Now.Add(lease).Truncate(time.Second)}
+	// The disk does not show the running requests yet. The stored budget has paid for them, so it need not shrink.
+	next.Bytes = max(next.Bytes-s.Unapplied, min(next.Bytes, s.Stored.Bytes), 0)
 	if !s.Paused {
-		// The spare space always counts, because the Guard empties a WAL beyond its share.
-		spare := ShareOfWAL(s.Disk, s.WAL, s.Unsaved).Spare
-		next.Batch = s.Tables.largestBatch(max(unclaimed(s.Disk), float64(spare)))
+		next.Batch = s.Tables.largestBatch(forWAL)
 	}
-	if full = room <= 0 || s.WasFull && room < margin/2; full {
+	if full = room <= 0 || s.WasFull && room < margin/recoveryParts; full {
 		next.Bytes = 0
 	}
-	isFresh := s.Stored.Until.Sub(s.Now) > lease/2 && s.Stored.Until.Sub(s.Now) <= lease
-	isClose := s.Stored.Bytes >= max(next.Bytes*3/4, min(next.Bytes, margin)) &&
-		s.Stored.Bytes <= next.Bytes+min(margin, next.Bytes)/2
-	hasSameBatch := s.Stored.Batch >= (next.Batch+1)/2 && s.Stored.Batch <= next.Batch*9/8
-	if isFresh && isClose && hasSameBatch {
+	left := s.Stored.Until.Sub(s.Now)
+	isFresh, isNeeded := left > leastLease && left <= lease, next.covers(s.Waiting) && !s.Stored.covers(s.Waiting)
+	if isFresh && !isNeeded && s.Stored.isCloseTo(next, margin) {
 		return s.Stored, full
 	}
 	return next, full
+}
+
+// isCloseTo a planned budget. One that has less than the margin is not, because it would refuse the last batch.
+func (b Budget) isCloseTo(planned Budget, margin int64) bool {
+	times := func(factor float64, value int64) float64 { return factor * float64(value) }
+	bytes, batch, ofMargin := float64(b.Bytes), float64(b.Batch), min(margin, planned.Bytes)
+	return b.Bytes >= ofMargin && bytes >= times(leastBytes, planned.Bytes) &&
+		bytes <= float64(planned.Bytes)+times(mostExcess, ofMargin) &&
+		batch >= times(leastBatch, planned.Batch) && batch <= times(mostBatch, planned.Batch)
 }

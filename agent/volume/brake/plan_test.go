@@ -25,18 +25,31 @@ func TestPlan(t *testing.T) {
 		want Budget
 		full bool
 	}{
-		"Room":               {in: Situation{Disk: small(500, 0)}, want: Budget{Bytes: 450, Until: renewed}},
-		"UnsavedIndex":       {in: Situation{Disk: small(500, 0), Unsaved: 300}, want: Budget{Bytes: 150, Until: renewed}},
-		"NewPagesInWAL":      {in: Situation{Disk: filesystem.Space{Size: 1000, Free: 500, NewPages: 300}}, want: Budget{Bytes: 150, Until: renewed}},
+		"Room":           {in: Situation{Disk: small(500, 0)}, want: Budget{Bytes: 450, Until: renewed}},
+		"UnsavedIndex":   {in: Situation{Disk: small(500, 0), Unsaved: 300}, want: Budget{Bytes: 150, Until: renewed}},
+		"NewPagesInWAL":  {in: Situation{Disk: filesystem.Space{Size: 1000, Free: 500, NewPages: 300}}, want: Budget{Bytes: 150, Until: renewed}},
+		"RunningRequest": {in: Situation{Disk: small(500, 0), Unapplied: 300}, want: Budget{Bytes: 150, Until: renewed}},
+		"RunningRequestIsPaid": {
+			in: Situation{Disk: small(500, 0), Unapplied: 300, Stored: Budget{Bytes: 200, Until: fresh}}, want: Budget{Bytes: 200, Until: fresh},
+		},
 		"Full":               {in: Situation{Disk: small(100, 0)}, want: Budget{Until: renewed}, full: true},
 		"FullAfterSave":      {in: Situation{Disk: small(500, 0), Unsaved: 400}, want: Budget{Until: renewed}, full: true},
 		"OnlyPagesAreFree":   {in: Situation{Disk: small(40, 600)}, want: Budget{Until: renewed}, full: true},
-		"PagesHelp":          {in: Situation{Disk: small(90, 600)}, want: Budget{Bytes: 170, Until: renewed}},
-		"DocumentsDeleted":   {in: Situation{Disk: small(75, 125), WasFull: true}, want: Budget{Bytes: 125, Until: renewed}},
+		"PagesHelp":          {in: Situation{Disk: small(90, 600)}, want: Budget{Bytes: 135, Until: renewed}},
+		"WALOfOneRequest":    {in: Situation{Disk: small(300, 600)}, want: Budget{Bytes: 450, Until: renewed}},
+		"DocumentsDeleted":   {in: Situation{Disk: small(75, 125), WasFull: true}, want: Budget{Bytes: 112, Until: renewed}},
 		"HardlyAnyRoomAgain": {in: Situation{Disk: small(110, 0), WasFull: true}, want: Budget{Until: renewed}, full: true},
 		"RoomAgain":          {in: Situation{Disk: small(200, 0), WasFull: true}, want: Budget{Bytes: 150, Until: renewed}},
 		"StoredIsClose": {
 			in: Situation{Disk: small(500, 0), Stored: Budget{Bytes: 400, Until: fresh}}, want: Budget{Bytes: 400, Until: fresh},
+		},
+		"OnlyNewOneSuffices": {
+			in:   Situation{Disk: small(500, 0), Stored: Budget{Bytes: 400, Until: fresh}, Waiting: Demand{Bytes: 420}},
+			want: Budget{Bytes: 450, Until: renewed},
+		},
+		"NeitherSuffices": {
+			in:   Situation{Disk: small(500, 0), Stored: Budget{Bytes: 400, Until: fresh}, Waiting: Demand{Bytes: 460}},
+			want: Budget{Bytes: 400, Until: fresh},
 		},
 		"StoredIsBelowMargin": {
 			in: Situation{Disk: small(105, 0), Stored: Budget{Bytes: 45, Until: fresh}}, want: Budget{Bytes: 55, Until: renewed},
@@ -76,6 +89,11 @@ func TestPlan(t *testing.T) {
 func TestLargestBatch(t *testing.T) {
 	const megabyte = 1 << 20
 	documents := Tables{Size: 7000 * megabyte, Records: 500_000, Rows: 6}
+	with := func(lists Lists) Tables {
+		tables := documents
+		tables.Lists = lists
+		return tables
+	}
 	cases := map[string]struct {
 		tables Tables
 		free   float64
@@ -83,6 +101,8 @@ func TestLargestBatch(t *testing.T) {
 	}{
 		"AllFit":      {documents, 12_000 * megabyte, math.MaxInt32},
 		"FullVolume":  {documents, 750 * megabyte, 7583},
+		"ManyLists":   {with(Lists{Size: 3000 * megabyte, Rows: 300}), 750 * megabyte, 307},
+		"OneLongList": {with(Lists{Size: megabyte / 2, Rows: 5000}), 750 * megabyte, 7578},
 		"NothingFree": {documents, 0, 1},
 		"NoRecords":   {Tables{Size: megabyte}, 0, math.MaxInt32},
 	}
@@ -134,6 +154,33 @@ func TestShareOfWAL(t *testing.T) {
 		disk := filesystem.Space{Size: 1000 * megabyte, Free: float64(tc.free * megabyte)}
 		got := ShareOfWAL(disk, tc.wal*megabyte, tc.unsaved*megabyte)
 		if diff := cmp.Diff(tc.want, got) + cmp.Diff(tc.interval, got.interval(tc.wal*megabyte)); diff != "" {
+			t.Errorf("%s: -want, +got:\n%s", name, diff)
+		}
+	}
+}
+
+func TestRemedy(t *testing.T) {
+	const megabyte = 1 << 20
+	for name, tc := range map[string]struct {
+		bytes, records, unapplied int64
+		paused                    bool
+		want                      Remedy
+	}{
+		"FitsNextBudget":     {bytes: 150, want: Repeat},
+		"FitsAfterOthers":    {bytes: 150, unapplied: 1, want: AwaitOthers},
+		"FitsWithoutWAL":     {bytes: 160, want: EmptyWAL},
+		"FitsWithoutHistory": {bytes: 260, want: GiveUpHistory},
+		"NeverFits":          {bytes: 261, want: NoRemedy},
+		"TooManyRecords":     {bytes: 200, records: 50_000, want: NoRemedy},
+		"Pause":              {bytes: 1, paused: true, want: NoRemedy},
+	} {
+		got := Situation{
+			Disk: filesystem.Space{Size: 1000 * megabyte, Free: 200 * megabyte}, WAL: 10 * megabyte, Paused: tc.paused,
+			Unapplied: tc.unapplied,
+			Tables:    Tables{Size: 400 * megabyte, Records: 50_000, History: 100 * megabyte},
+			Waiting:   Demand{Bytes: tc.bytes * megabyte, Records: tc.records}, Now: time.Unix(1_800_000_000, 0),
+		}.Remedy()
+		if diff := cmp.Diff(tc.want, got); diff != "" {
 			t.Errorf("%s: -want, +got:\n%s", name, diff)
 		}
 	}

@@ -9,22 +9,44 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 )
 
-// Unsaved returns the bytes that the indexes take when the server next saves them. Deletions make it save too. After a
-// restore, even a read creates the index of a small collection, with room for 100 vectors.
+// Unsaved returns the bytes that the indexes take when the server next saves them. Deletions make it save too. Even a
+// read creates the missing index of a collection with a dimension: after a restore, or after a refused first write.
+//
+// It includes the largest schema. A record with a new key makes the server write the whole schema into the WAL, and so
+// does the deletion of a collection.
 func Unsaved(ctx context.Context, db sqlite.Reader) (total int64, err error) {
-	const beyondVector, newIndex = 250, 100 // The first is for the links. The ID is in the files three times.
-	err = db.Each(ctx, func(row sqlite.Scanner) error {
-		segment, dimension, entries, ids := "", int64(0), int64(0), int64(0)
-		err := row.Scan(&segment, &dimension, &entries, &ids)
-		if _, missing := os.Stat(filepath.Join(db.Folder(), segment)); missing != nil {
-			entries = max(entries, newIndex)
+	settings := "NULL"
+	for _, column := range []string{columnConfiguration, columnSchema} {
+		if exists, err := db.Has(ctx, "collections", column); err != nil {
+			return 0, err
+		} else if exists {
+			settings = "coalesce(c." + column + ", " + settings + ")"
 		}
-		total += entries*(4*dimension+beyondVector) + 3*ids
+	}
+	if total, err = db.Number(ctx, `SELECT max(octet_length(`+settings+`)) FROM collections c`); err != nil {
+		return 0, err
+	}
+	err = db.Each(ctx, func(row sqlite.Scanner) error {
+		segment, dimension, element, entries, ids := "", int64(0), int64(0), int64(0), int64(0)
+		err := row.Scan(&segment, &dimension, &element, &entries, &ids)
+		if _, missing := os.Stat(filepath.Join(db.Folder(), segment)); missing != nil {
+			entries = max(entries, newIndexElements)
+		}
+		total += entries*(perDimension*dimension+element) + perIDByte*ids
 		return err
-	}, `SELECT s.id, c.dimension, count(*), sum(length(q.id))
+	}, `SELECT s.id, c.dimension, `+sizeOfElement(settings)+`, count(q.id), coalesce(sum(length(q.id)), 0)
 		FROM collections c CROSS JOIN segments s ON s.collection = c.id AND s.scope = 'VECTOR'
-		CROSS JOIN embeddings_queue q ON q.topic = ? || c.id
+		LEFT JOIN embeddings_queue q ON q.topic = ? || c.id
 			AND q.seq_id > coalesce((SELECT seq_id FROM max_seq_id WHERE segment_id = s.id), 0)
 		WHERE c.dimension IS NOT NULL GROUP BY s.id`, (&chromadb.Collection{}).Topic())
 	return total, err
+}
+
+// Unapplied returns the cost of the entries that the server has logged, but has yet to write into its tables. A large
+// request takes seconds for that. After an error or a kill, the next read of the collection does it.
+func Unapplied(ctx context.Context, db sqlite.Reader) (int64, error) {
+	return db.Number(ctx, `SELECT sum(`+costOfEntry()+`)
+		FROM segments s CROSS JOIN embeddings_queue new ON new.topic = ? || s.collection
+			AND new.seq_id > coalesce((SELECT seq_id FROM max_seq_id WHERE segment_id = s.id), 0)
+		WHERE s.scope = 'METADATA' AND new.operation != ?`, (&chromadb.Collection{}).Topic(), chromadb.OpDelete)
 }

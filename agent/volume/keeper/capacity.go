@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/volume/brake"
@@ -38,9 +39,11 @@ type Gauge struct {
 	Memory func() (used, limit int64)
 	// State is locked while its file changes.
 	State sync.Locker
-	// Changed gets a value after the needs have changed, unless it has one. It can be nil.
-	Changed chan<- struct{}
 
+	// looking is locked during a look, because a refused write can ask for one at any time.
+	looking sync.Mutex
+	// hasNoBrake says that the last look has left the volume without a budget.
+	hasNoBrake atomic.Bool
 	// looked is the time of the last look at the database, and seen what that look found outside it.
 	looked time.Time
 	seen   outside
@@ -79,57 +82,52 @@ func (p *paced[T]) get(read func() (T, error)) (_ T, err error) {
 }
 
 // Look at the volume and the memory. It leaves data of an unknown format, and a damaged database, alone.
-func (g *Gauge) Look(ctx context.Context) (err error) {
+func (g *Gauge) Look(ctx context.Context) error {
+	_, err := g.lookFor(ctx, brake.Demand{})
+	return err
+}
+
+// lookFor a request that the brake has refused, and return the next step for it. The zero Demand is an ordinary look.
+func (g *Gauge) lookFor(ctx context.Context, waiting brake.Demand) (_ brake.Remedy, err error) {
+	g.looking.Lock()
+	defer g.looking.Unlock()
+	// Even a volume with much room needs this, because another program can fill its disk between two looks.
+	_ = state.Reserve(g.Folder, g.State) // On a full volume, it is too late. The next look tries again.
 	disk, err := filesystem.Read(g.Folder)
 	if err != nil {
-		return err
+		return brake.NoRemedy, err
 	}
 	seen := outside{disk: disk, wal: sqlite.StatWAL(g.Folder), paused: g.Guard.IsPausing()}
 	now := needs.Observation{}
 	now.Memory, now.Limit = g.Memory()
 	s, err := state.Read(g.Folder)
-	isQuiet := seen == g.seen || brake.IsFarFromFull(disk)
+	isQuiet := waiting == brake.Demand{} && (seen == g.seen || brake.IsFarFromFull(disk))
 	isNewNeed := s.Needs.Memory == 0 && sizing.NearLimit(now.Memory, now.Limit)
 	if err != nil || isQuiet && !isNewNeed && time.Since(g.looked) < quietInterval {
-		return err
+		return brake.NoRemedy, err
 	}
 	if !s.MayAddTables() || s.Migration.Pending || loss.IsMarked(g.Folder) {
-		return nil
+		return brake.NoRemedy, nil
 	}
 	if g.looked.IsZero() { // The first look can take longer than the server's start.
 		g.Guard.SetShare(brake.ShareOfWAL(disk, seen.wal.Size, 0))
 	}
 	db, err := chromadb.Open(ctx, g.Folder, sqlite.OpenRunning)
 	if err != nil {
-		return unlessUnready(err)
+		return brake.NoRemedy, unlessUnready(err)
 	}
 	defer func() { err = errors.Join(err, db.Close()) }()
 	if _, err := chromadb.KeepsLog(ctx, db); err != nil { // A write would stop a server that is creating its tables.
-		return unlessUnready(err)
+		return brake.NoRemedy, unlessUnready(err)
 	}
 	g.seen, g.looked = seen, time.Now()
-	stored, next, err := g.planBrake(ctx, db, s, &now)
+	at, next, err := g.planBrake(ctx, db, s, waiting, &now)
 	if err != nil {
-		return err
+		return brake.NoRemedy, err
 	}
-	var writeErr error // A volume on which even this write fails must still be reported.
-	if next != stored {
-		how := sqlite.Write{Timeout: time.Second, WithoutReaders: true, Insist: 5 * time.Second, Stop: ctx.Done()}
-		writeErr = db.Write(ctx, how, func(db sqlite.Writer) error {
-			current, err := brake.Read(ctx, db)
-			if err != nil {
-				return err
-			}
-			if g.Guard.IsPausing() { // The pause can have begun meanwhile.
-				next.Batch = 0
-			}
-			return brake.Write(ctx, db, next.LessSpent(stored, current), g.Name)
-		})
-	}
-	if !next.Until.IsZero() {
-		_ = state.Reserve(g.Folder, g.State) // On a full volume, it is too late. The next look tries again.
-	}
-	if s.Needs.Memory > 0 { // The need lasts although the server has yet to load its indexes.
+	g.hasNoBrake.Store(next.Until.IsZero())
+	writeErr := g.store(ctx, db, at.Stored, next) // A volume on which even this write fails must still be reported.
+	if s.Needs.Memory > 0 {                       // The need lasts although the server has yet to load its indexes.
 		var estimate int64
 		estimate, err = g.memory.get(func() (int64, error) { return needs.MemoryBeyond(ctx, db, now.Limit) })
 		now.Memory = max(now.Memory, estimate)
@@ -140,7 +138,25 @@ func (g *Gauge) Look(ctx context.Context) (err error) {
 	if err == nil {
 		err = g.note(s, now)
 	}
-	return errors.Join(writeErr, err)
+	return at.Remedy(), errors.Join(writeErr, err)
+}
+
+// store the next budget, unless it is the stored one.
+func (g *Gauge) store(ctx context.Context, db *sqlite.Running, stored, next brake.Budget) error {
+	if next == stored {
+		return nil
+	}
+	how := sqlite.Write{Timeout: time.Second, WithoutReaders: true, Insist: 5 * time.Second, Stop: ctx.Done()}
+	return db.Write(ctx, how, func(db sqlite.Writer) error {
+		current, err := brake.Read(ctx, db)
+		if err != nil {
+			return err
+		}
+		if g.Guard.IsPausing() { // The pause can have begun meanwhile.
+			next.Batch = 0
+		}
+		return brake.Write(ctx, db, next.LessSpent(stored, current), g.Name)
+	})
 }
 
 func unlessUnready(err error) error {
@@ -150,13 +166,20 @@ func unlessUnready(err error) error {
 	return err
 }
 
-// measure the volume, and give the WAL its share. The disk comes last, so that no concurrent write is missed.
-func (g *Gauge) measure(ctx context.Context, db sqlite.Reader, s state.State) (at brake.Situation, err error) {
-	at = brake.Situation{WasFull: !g.fullSince.IsZero() || s.Needs.Full, Now: time.Now()}
-	var storedErr, unsavedErr, tablesErr error
+// measure the volume, and give the WAL its share. The disk comes last, so that no concurrent write is missed. Only an
+// exact measurement has all that the running requests and the indexes will take.
+func (g *Gauge) measure(
+	ctx context.Context, db sqlite.Reader, s state.State, waiting brake.Demand, exact bool,
+) (at brake.Situation, err error) {
+	at = brake.Situation{Waiting: waiting, WasFull: !g.fullSince.IsZero() || s.Needs.Full, Now: time.Now()}
+	var storedErr, unappliedErr, unsavedErr, tablesErr error
 	at.Stored, storedErr = brake.Read(ctx, db)
 	if !brake.IsFarFromFull(g.seen.disk) {
 		at.Tables, tablesErr = g.tables.get(func() (brake.Tables, error) { return brake.ReadTables(ctx, db) })
+		if exact {
+			at.Unapplied, unappliedErr = brake.Unapplied(ctx, db)
+			g.unsaved.until = time.Time{}
+		}
 		at.Unsaved, unsavedErr = g.unsaved.get(func() (int64, error) { return brake.Unsaved(ctx, db) })
 	}
 	at.Disk, err = sqlite.Space(ctx, db)
@@ -164,25 +187,23 @@ func (g *Gauge) measure(ctx context.Context, db sqlite.Reader, s state.State) (a
 	if err == nil {
 		g.Guard.SetShare(brake.ShareOfWAL(at.Disk, at.WAL, at.Unsaved))
 	}
-	return at, errors.Join(err, storedErr, unsavedErr, tablesErr)
+	return at, errors.Join(err, storedErr, unappliedErr, unsavedErr, tablesErr)
 }
 
-// planBrake returns the stored budget and the next one, and adds the space to an observation.
+// planBrake returns the situation and the next budget, and adds the space to an observation.
 func (g *Gauge) planBrake(
-	ctx context.Context, db sqlite.Reader, s state.State, now *needs.Observation,
-) (stored, next brake.Budget, err error) {
-	isUnsavedOld := !g.unsaved.isDue()
-	at, err := g.measure(ctx, db, s)
+	ctx context.Context, db sqlite.Reader, s state.State, waiting brake.Demand, now *needs.Observation,
+) (at brake.Situation, next brake.Budget, err error) {
+	at, err = g.measure(ctx, db, s, waiting, waiting != brake.Demand{})
 	next, full := brake.Plan(at)
-	// A larger budget must not give away the space that the indexes need by now.
-	if err == nil && isUnsavedOld && next.Bytes > at.Stored.Bytes {
-		g.unsaved.until = time.Time{}
-		at, err = g.measure(ctx, db, s)
+	// A larger budget must not give away the space that is taken by now.
+	if err == nil && waiting == (brake.Demand{}) && next.Bytes > at.Stored.Bytes {
+		at, err = g.measure(ctx, db, s, waiting, true)
 		next, full = brake.Plan(at)
 	}
 	starts, startsErr := chromadb.Starts(ctx, db)
 	if err := errors.Join(err, startsErr); err != nil {
-		return stored, stored, err
+		return at, at.Stored, err
 	}
 	if !next.Until.IsZero() && starts < s.FirstStart { // The server of this Pod has yet to start.
 		next.Starts = 1
@@ -195,7 +216,7 @@ func (g *Gauge) planBrake(
 	}
 	now.Disk, now.Unsaved = at.Disk, at.Unsaved
 	now.Full = full && (s.Needs.Full || time.Since(g.fullSince) > fullAfter)
-	return at.Stored, next, nil
+	return at, next, nil
 }
 
 // findDeleted data that only a restart frees. Its space counts once the deletions have ended some time ago.
@@ -230,10 +251,5 @@ func (g *Gauge) note(s state.State, now needs.Observation) error {
 	}
 	g.State.Lock()
 	defer g.State.Unlock()
-	err := state.Update(g.Folder, func(s *state.State) { s.Needs, s.Changed = next, true })
-	select {
-	case g.Changed <- struct{}{}:
-	default:
-	}
-	return err
+	return state.Update(g.Folder, func(s *state.State) { s.Needs, s.Changed = next, true })
 }

@@ -37,15 +37,15 @@ func whyNotCompacted(s state.State) string {
 }
 
 // tryRound of a compaction. After an error, the next round begins again.
-func (k *Keeper) tryRound(ctx context.Context) (round, error) {
-	result, err := k.compact(ctx)
+func (k *Keeper) tryRound(ctx context.Context, wanted int64) (round, error) {
+	result, err := k.compact(ctx, wanted)
 	switch {
 	case err == nil:
 		return result, nil
 	case errors.Is(err, log.ErrOutdated), sqlite.IsBusy(err), ctx.Err() != nil:
-		return round{worked: true}, k.Close()
+		return round{worked: true}, k.release()
 	}
-	return round{failure: err}, errors.Join(err, k.Close())
+	return round{failure: err}, errors.Join(err, k.release())
 }
 
 // open the database for compactions, unless it is open and has the same tables.
@@ -54,7 +54,7 @@ func (k *Keeper) open(ctx context.Context) error {
 		if schema, err := k.compactor.Number(ctx, `PRAGMA schema_version`); err != nil || schema == k.pace.Schema {
 			return err
 		}
-		if err := k.Close(); err != nil {
+		if err := k.release(); err != nil {
 			return err
 		}
 	}
@@ -83,8 +83,8 @@ func (k *Keeper) open(ctx context.Context) error {
 	return nil
 }
 
-// compact for one round.
-func (k *Keeper) compact(ctx context.Context) (result round, err error) {
+// compact for one round. The bytes that a waiting write wants count as used.
+func (k *Keeper) compact(ctx context.Context, wanted int64) (result round, err error) {
 	if k.History < 0 {
 		return result, fmt.Errorf("the history %s is negative: set 0s or more", k.History)
 	}
@@ -99,13 +99,13 @@ func (k *Keeper) compact(ctx context.Context) (result round, err error) {
 	}
 	version, err := k.pace.Version(ctx)
 	quiet := version == k.idle.version && now.Sub(k.idle.since).Abs() < idleInterval
-	if err != nil || quiet && !disk.Short() {
+	if err != nil || quiet && !disk.Less(wanted).Short() {
 		return round{worked: true}, err
 	}
 	if waits, err := k.pace.WaitsForReader(ctx); err != nil || waits {
 		return round{worked: true}, err
 	}
-	result, err = k.merge(ctx, now, disk, func() bool { return time.Since(now) < longestRound })
+	result, err = k.merge(ctx, now, disk, wanted, func() bool { return time.Since(now) < longestRound })
 	if err != nil {
 		return round{}, err
 	}
@@ -117,7 +117,9 @@ func (k *Keeper) compact(ctx context.Context) (result round, err error) {
 }
 
 // merge the entries that are older than the history, and younger ones if space is short.
-func (k *Keeper) merge(ctx context.Context, now time.Time, disk filesystem.Space, hasTime func() bool) (round, error) {
+func (k *Keeper) merge(
+	ctx context.Context, now time.Time, disk filesystem.Space, wanted int64, hasTime func() bool,
+) (round, error) {
 	collections, err := chromadb.Positions(ctx, k.compactor)
 	if err == nil {
 		err = k.compactor.ForgetOthers(ctx, collections)
@@ -130,7 +132,7 @@ func (k *Keeper) merge(ctx context.Context, now time.Time, disk filesystem.Space
 		old.Cutoff = now.Add(-k.History).Unix() - 1 // The last second can have younger entries.
 	}
 	k.pace.Pause = log.UsualPause
-	if disk.Short() {
+	if disk.Less(wanted).Short() {
 		k.pace.Pause = log.ShortPause
 	}
 	goOn := func() (bool, error) {
@@ -153,14 +155,14 @@ func (k *Keeper) merge(ctx context.Context, now time.Time, disk filesystem.Space
 	}
 	result.regained = before.Unix() <= old.Cutoff
 	disk, err = sqlite.Space(ctx, k.compactor)
-	if err != nil || result.unfinished || !disk.Short() {
+	if err != nil || result.unfinished || !disk.Less(wanted).Short() {
 		return result, err
 	}
 	// Deleted collections give way first.
 	if next, err := deleted.Next(ctx, k.compactor, deleted.Limit{NeedsSpace: true}); err != nil || next.ID != "" {
 		return result, err
 	}
-	err = k.compactor.Shorten(ctx, collections, now, goOn)
+	err = k.compactor.Shorten(ctx, collections, now, wanted, goOn)
 	after, readErr := chromadb.HistorySince(ctx, k.compactor)
 	result.shortened = after.After(before) && after.Unix() > old.Cutoff
 	return result, errors.Join(err, readErr)

@@ -13,9 +13,9 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 )
 
-// followDeleted collections beside the server: keep new ones, and remove those that were deleted up to a second, or
+// followDeleted collections beside the server: keep new ones, and remove those that were deleted before the history, or
 // whose space is needed.
-func followDeleted(ctx context.Context, db *sqlite.Running, s state.State, cutoff int64) error {
+func followDeleted(ctx context.Context, db *sqlite.Running, s state.State, compacted round) error {
 	if !s.MayAddTables() {
 		return nil
 	}
@@ -33,7 +33,8 @@ func followDeleted(ctx context.Context, db *sqlite.Running, s state.State, cutof
 		if err != nil {
 			return err
 		}
-		next, err := deleted.Next(ctx, db, deleted.Limit{Cutoff: cutoff, NeedsSpace: disk.Short() || !s.Log.HasHistory()})
+		needsSpace := disk.Less(compacted.wanted).Short() || !s.Log.HasHistory()
+		next, err := deleted.Next(ctx, db, deleted.Limit{Cutoff: compacted.expired, NeedsSpace: needsSpace})
 		if err != nil || next.ID == "" {
 			return err
 		}

@@ -70,7 +70,7 @@ func keep(ctx context.Context, folder string, compacted round) (err error) {
 	}
 	if formatErr == nil && !next.Migration.Pending && !next.IsDamaged() {
 		err = errors.Join(preventReuseWhileRunning(ctx, v, next), indexAfterMigration(ctx, v, before),
-			followDeleted(ctx, v, next, compacted.expired), followBatches(ctx, v, next))
+			followDeleted(ctx, v, next, compacted), followBatches(ctx, v, next))
 	}
 	next.Unprotected = whyUnprotected(ctx, v, next, formatErr)
 	if !changed && next.Unprotected == before.Unprotected {

@@ -39,6 +39,10 @@ type Keeper struct {
 	// Answers says whether the server answers its heartbeat, and so has finished its migrations. It can be nil.
 	Answers func(context.Context) bool
 
+	// working is locked during a round, because a refused write can ask for one at any time.
+	working sync.Mutex
+	// isOpen is true from Keep until Close.
+	isOpen    bool
 	compactor *log.Compactor
 	pace      *log.RunningPace
 	tuner     tuner
@@ -66,6 +70,8 @@ type round struct {
 	answered bool
 	// expired is the last second whose deleted collections are older than the history.
 	expired int64
+	// wanted are the bytes that a refused write is waiting for.
+	wanted int64
 }
 
 // note a round in the state, and say whether it has changed.
@@ -87,17 +93,36 @@ func note(s *state.State, r round) (changed bool) {
 // Keep does what is due, and returns when to call it again. It returns 0 while entries wait for their compaction. It
 // also keeps the log if the context has ended. The error is ErrEmpty until a new server has created its tables.
 func (k *Keeper) Keep(ctx context.Context) (wait time.Duration, err error) {
+	k.working.Lock()
+	defer k.working.Unlock()
+	k.isOpen = true
+	return k.keepFor(ctx, 0)
+}
+
+// giveUpHistory for one round, until a write of the wanted bytes leaves the volume with enough space.
+func (k *Keeper) giveUpHistory(ctx context.Context, wanted int64) error {
+	k.working.Lock()
+	defer k.working.Unlock()
+	if !k.isOpen || ctx.Err() != nil {
+		return ctx.Err()
+	}
+	_, err := k.keepFor(ctx, wanted)
+	return err
+}
+
+func (k *Keeper) keepFor(ctx context.Context, wanted int64) (wait time.Duration, err error) {
 	s, err := state.Read(k.Folder)
 	if err != nil {
 		return settingsInterval, err
 	}
 	result, wait := round{}, settingsInterval
 	if began := time.Now(); whyNotCompacted(s) == "" {
-		result, err = k.tryRound(ctx)
+		result, err = k.tryRound(ctx, wanted)
 		wait = min(max(mergeInterval, 2*time.Since(began)), settingsInterval)
 	} else {
-		err = k.Close()
+		err = k.release()
 	}
+	result.wanted = wanted
 	if k.History >= 0 {
 		result.expired = time.Now().Add(-k.History).Unix()
 	}
@@ -132,6 +157,14 @@ func (k *Keeper) Keep(ctx context.Context) (wait time.Duration, err error) {
 
 // Close the database.
 func (k *Keeper) Close() error {
+	k.working.Lock()
+	defer k.working.Unlock()
+	k.isOpen = false
+	return k.release()
+}
+
+// release the database until the next round.
+func (k *Keeper) release() error {
 	if k.compactor == nil {
 		return nil
 	}

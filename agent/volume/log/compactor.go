@@ -254,8 +254,8 @@ func (k *Compactor) write(ctx context.Context, c *chromadb.Collection, pending [
 	return nil
 }
 
-// Shorten the history step by step, the oldest entries first, until the volume has enough space.
-func (k *Compactor) Shorten(ctx context.Context, collections []chromadb.Collection, now time.Time, goOn func() (bool, error)) error {
+// Shorten the history step by step, the oldest entries first, until the volume has enough space, even after a write of the wanted bytes.
+func (k *Compactor) Shorten(ctx context.Context, collections []chromadb.Collection, now time.Time, wanted int64, goOn func() (bool, error)) error {
 	since, err := chromadb.HistorySince(ctx, k)
 	if err != nil {
 		return err
@@ -263,7 +263,7 @@ func (k *Compactor) Shorten(ctx context.Context, collections []chromadb.Collecti
 	short := true
 	stillShort := func() (bool, error) {
 		disk, err := sqlite.Space(ctx, k)
-		if short = err == nil && disk.Short(); short {
+		if short = err == nil && disk.Less(wanted).Short(); short {
 			short, err = goOn()
 		}
 		return short, err

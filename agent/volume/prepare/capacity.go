@@ -30,6 +30,7 @@ func prepareCapacity(
 	at := brake.Situation{Disk: disk, Unsaved: unsaved, Now: time.Now()}
 	if !brake.IsFarFromFull(disk) {
 		at.Tables, _ = brake.ReadTables(ctx, db) // The agent beside the server tries again.
+		at.Unapplied, _ = brake.Unapplied(ctx, db)
 	}
 	budget, full := brake.Plan(at)
 	found = needs.Next(found, needs.Observation{

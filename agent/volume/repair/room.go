@@ -57,7 +57,7 @@ func compactComplete(ctx context.Context, db *sqlite.Stopped, whole bool) error 
 	}
 	goOn := func() (bool, error) { return true, ctx.Err() }
 	if whole {
-		return compactor.Shorten(ctx, complete, now, goOn)
+		return compactor.Shorten(ctx, complete, now, 0, goOn)
 	}
 	err = chromadb.BeginHistory(ctx, db, now.Unix())
 	for i := range complete {
