@@ -11,6 +11,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/proxy/exact"
 	"github.com/function-chroma/function-chroma/agent/proxy/harm"
 	"github.com/function-chroma/function-chroma/agent/proxy/overlap"
+	"github.com/function-chroma/function-chroma/agent/proxy/room"
 	"github.com/function-chroma/function-chroma/internal/token"
 )
 
@@ -23,6 +24,8 @@ type Node struct {
 	HasDimension func(ctx context.Context, id string) bool
 	// Commits confirms the writes. It is from NewCommits, or nil for a server whose volume is elsewhere.
 	Commits *commit.Transport
+	// Room is made for the writes that the brake refuses. It can be nil.
+	Room room.Maker
 	// Searcher for filters with few matches. It can be nil.
 	Searcher *exact.Searcher
 }
@@ -39,6 +42,9 @@ func New(server *url.URL, node Node, observers ...func(Request)) http.Handler {
 		transport, refusal = node.Commits, node.Commits.Refusal
 	}
 	transport = overlap.NewTransport(transport, overlapUseOf, (&dimensions{read: node.HasDimension}).has)
+	if node.Room != nil { // A write that waits for room holds no turn, so it keeps no other request waiting.
+		transport = room.NewTransport(transport, adds, node.Room)
+	}
 	if node.Searcher != nil { // It sees only requests that a token permits, and reads only their collection.
 		transport = node.Searcher.Before(transport, searchedBy)
 	}
@@ -63,6 +69,12 @@ func overlapUseOf(request *http.Request) overlap.Use {
 	default:
 		return overlap.Use{Kind: overlap.Write, Collection: called.records}
 	}
+}
+
+// adds says whether a request can add data.
+func adds(request *http.Request) bool {
+	called := callIn(request)
+	return called.effect == Writes && called.name != "collection_delete"
 }
 
 // searchedBy returns the ID of the collection that a request searches with query. Empty: it is another request.

@@ -32,13 +32,15 @@ import (
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
-// A filling fixture has a small volume, a continuous backup, and no proxy.
+// A filling fixture has a small volume and a continuous backup. Its client bypasses the proxy, so the triggers act alone.
 type filling struct {
 	*shipping
 
 	// kept has the batches that the server has acknowledged, and that were not deleted.
 	kept []int
 	next int
+	// usesProxy says that the next restart sends the requests through the proxy.
+	usesProxy bool
 }
 
 const wideBatch, wideDimension = 100, 1536
@@ -155,7 +157,11 @@ func (f *filling) deleteAsAdvised(ids []string) {
 
 func (f *filling) restart() {
 	f.stop()
-	f.fixture = f.serve()
+	if f.usesProxy {
+		f.serveThroughProxy()
+	} else {
+		f.fixture = f.serve()
+	}
 }
 
 func (f *filling) awaitWrites() {
@@ -300,7 +306,9 @@ func TestOtherDataFillsNoVolume(t *testing.T) {
 				}
 				if tc.hasOwnCollections && len(ids) > 0 {
 					created, err := f.chroma.CreateCollection(t.Context(), client.Collection{Name: fmt.Sprint("customer-", random.Uint64())})
-					must(t, err)
+					if f.isRefused(err) {
+						return err
+					}
 					f.collection, ids = created.ID, nil
 				}
 				err := f.chroma.Add(t.Context(), f.collection, records)
@@ -363,12 +371,13 @@ func TestVolumeWithoutFreeByteIsReported(t *testing.T) {
 	t.Parallel()
 	skip.Below(t, level.Merge)
 	f := &filling{shipping: &shipping{fixture: newFixture(t, version)}}
-	mountSmall(t, f.folder, 80, 0)
+	mountSmall(t, f.folder, 16<<10, 0) // With that much room, the volume has no brake.
 	f.fixture = f.start(10)
 	f.await("space for the next state", func() bool {
 		spare, err := os.Stat(filepath.Join(f.folder, state.File+".new"))
 		return err == nil && spare.Size() > 0
 	})
+	mountSmall(t, f.folder, 80, unix.MS_REMOUNT)
 	foreign := filepath.Join(f.folder, "foreign")
 	if err := os.WriteFile(foreign, make([]byte, 80<<20), 0o600); !errors.Is(err, unix.ENOSPC) {
 		t.Fatalf("want no space left, got %v", err)

@@ -5,18 +5,30 @@ import (
 	"fmt"
 	"time"
 
+	"k8s.io/utils/ptr"
+
 	"github.com/function-chroma/function-chroma/agent/node"
-	"github.com/function-chroma/function-chroma/agent/openfiles"
 	"github.com/function-chroma/function-chroma/agent/volume/brake"
 	"github.com/function-chroma/function-chroma/agent/volume/keeper"
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
 
-// followCapacity of the volume and the memory until the Pod ends.
-func (s *sidecar) followCapacity(ctx context.Context, server *openfiles.Raiser, guard *brake.Guard, log func(error)) {
-	gauge := keeper.Gauge{
-		Folder: s.Folder, Name: node.VolumeName(s.Folder), Guard: guard, State: s.state,
-		Memory: func() (used, limit int64) { return server.Memory(), node.MemoryLimit() },
+// newRoomMaker returns the parts that keep the volume from filling up.
+func (s *sidecar) newRoomMaker(log func(error)) *keeper.RoomMaker {
+	return &keeper.RoomMaker{
+		Gauge: &keeper.Gauge{
+			Folder: s.Folder, Name: node.VolumeName(s.Folder), Guard: brake.NewGuard(s.Folder), State: s.state,
+			Memory: func() (used, limit int64) { return s.files.Memory(), node.MemoryLimit() },
+		},
+		Keeper: &keeper.Keeper{
+			Folder: s.Folder, History: ptr.Deref(s.History, v1alpha1.DefaultHistory), State: s.state, Answers: s.answers,
+		},
+		Log: func(err error) { log(fmt.Errorf("cannot make room for a write: %w", err)) },
 	}
+}
+
+// followCapacity of the volume and the memory until the Pod ends.
+func (s *sidecar) followCapacity(ctx context.Context, gauge *keeper.Gauge, log func(error)) {
 	for logged := ""; ; {
 		select {
 		case <-ctx.Done():

@@ -35,7 +35,7 @@ func TestHeartbeatEndsMigration(t *testing.T) {
 	s := sidecarWith(Watch{Folder: folder, Tokens: "/tokens"})
 	s.Server = running.URL
 	watching := sync.WaitGroup{}
-	watching.Go(func() { s.keep(ctx, func(err error) { t.Error(err) }) })
+	watching.Go(func() { s.keep(ctx, s.newRoomMaker(nil).Keeper, func(err error) { t.Error(err) }) })
 	for pending() && ctx.Err() == nil {
 		time.Sleep(10 * time.Millisecond)
 	}

@@ -126,7 +126,8 @@ func TestProxyRunsOnAfterChange(t *testing.T) {
 		p := newRelayingPod(t, statusIntact)
 		p.change(statusDeleted)
 		got := p.restartAlways(func(ctx context.Context) {
-			sidecarWith(Watch{Relay: p.Relay, Folder: p.folder}).keep(ctx, func(err error) { t.Error(err) })
+			s := sidecarWith(Watch{Relay: p.Relay, Folder: p.folder})
+			s.keep(ctx, s.newRoomMaker(nil).Keeper, func(err error) { t.Error(err) })
 		})
 		if len(got) != 1 {
 			t.Errorf("want the proxy to end only with its Pod, got the ends %q", got)

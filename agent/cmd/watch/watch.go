@@ -27,7 +27,6 @@ import (
 	"github.com/function-chroma/function-chroma/agent/proxy/exact"
 	"github.com/function-chroma/function-chroma/agent/termination"
 	"github.com/function-chroma/function-chroma/agent/volume"
-	"github.com/function-chroma/function-chroma/agent/volume/brake"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 	"github.com/function-chroma/function-chroma/agent/volume/loss"
@@ -144,7 +143,8 @@ func (s *sidecar) run(ctx context.Context, out io.Writer, log func(error)) error
 	if s.Tokens != "" {
 		s.tokens = proxy.NewTokens(s.Tokens, s.LimitedTokens, log)
 	}
-	if err := s.serveClients(serving, out, &clients); err != nil {
+	room := s.newRoomMaker(log)
+	if err := s.serveClients(serving, out, room, &clients); err != nil {
 		return err // Nobody can reach the server until the agent runs again.
 	}
 	if s.InPod() {
@@ -158,10 +158,9 @@ func (s *sidecar) run(ctx context.Context, out io.Writer, log func(error)) error
 	go s.watchForStall(ctx, log)
 	go s.watchForDamage(ctx, log)
 	go s.watchForLoss(ctx)
-	guard := brake.NewGuard(s.Folder)
-	go s.guardWAL(ctx, guard, log)
-	go s.followCapacity(ctx, s.files, guard, log)
-	s.keep(ctx, log)
+	go s.guardWAL(ctx, room.Gauge.Guard, log)
+	go s.followCapacity(ctx, room.Gauge, log)
+	s.keep(ctx, room.Keeper, log)
 	if ctx.Err() != nil && s.InPod() && s.steps != nil {
 		fmt.Fprintln(out, s.steps.stopper.Wait(s.serverEnded()))
 	}
@@ -169,7 +168,9 @@ func (s *sidecar) run(ctx context.Context, out io.Writer, log func(error)) error
 }
 
 // serveClients with the proxy.
-func (s *sidecar) serveClients(ctx context.Context, out io.Writer, clients *sync.WaitGroup) error {
+func (s *sidecar) serveClients(
+	ctx context.Context, out io.Writer, room *keeper.RoomMaker, clients *sync.WaitGroup,
+) error {
 	if _, port, _ := net.SplitHostPort(s.Proxy); port == s.server.Port() {
 		return errors.New("the server has the port of the proxy, so an older function has created this Pod: " +
 			"upgrade the function, and restart the server")
@@ -184,7 +185,7 @@ func (s *sidecar) serveClients(ctx context.Context, out io.Writer, clients *sync
 	}
 	logged := proxy.Log(slog.New(slog.NewJSONHandler(out, nil)))
 	handler := s.unlessLost(s.server, proxy.New(s.server, proxy.Node{
-		Tokens: s.tokens, Commits: s.commits, Searcher: s.searcher,
+		Tokens: s.tokens, Commits: s.commits, Room: room, Searcher: s.searcher,
 		Owners: func(ctx context.Context, id string, found func(id, tenant, database string)) error {
 			return chromadb.Owners(ctx, s.Folder, id, found)
 		},
@@ -205,10 +206,7 @@ func (s *sidecar) serveClients(ctx context.Context, out io.Writer, clients *sync
 
 // keep and compact the log. The last check is when the Pod ends, so that the volume has the number of the server's
 // starts. Later writes are safe: the server itself keeps the log, and the database has this setting.
-func (s *sidecar) keep(ctx context.Context, log func(error)) {
-	logKeeper := keeper.Keeper{
-		Folder: s.Folder, History: ptr.Deref(s.History, v1alpha1.DefaultHistory), State: s.state, Answers: s.answers,
-	}
+func (s *sidecar) keep(ctx context.Context, logKeeper *keeper.Keeper, log func(error)) {
 	defer func() {
 		if err := logKeeper.Close(); err != nil {
 			log(err)
