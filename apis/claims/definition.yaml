@@ -7569,6 +7569,11 @@ spec:
                 required:
                 - state
                 type: object
+              walAtStop:
+                description: |-
+                  WALAtStop says what becomes of SQLite's WAL mode when the last Pod with the agent stops. Ends: the agent switches
+                  it off. Stays: it may stay on, which is a risk for a server without the agent.
+                type: string
             type: object
         required:
         - spec

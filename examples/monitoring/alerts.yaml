@@ -40,8 +40,8 @@ spec:
             description: "See why the server was away: kubectl chroma status {{ $labels.chroma }} -n {{ $labels.namespace }}"
             runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromagatewayfailedrequests
         - alert: ChromaDataDamaged
-          # LogIncomplete and ServerStalled do not say that data is lost.
-          expr: kube_chroma_status_condition{type="DataIntact", status="False", reason!~"LogIncomplete|ServerStalled"} == 0
+          # These three reasons do not say that data is lost.
+          expr: kube_chroma_status_condition{type="DataIntact", status="False", reason!~"LogIncomplete|ServerStalled|WritesRefused"} == 0
           labels: {severity: critical}
           annotations:
             summary: "Data of Chroma {{ $labels.namespace }}/{{ $labels.chroma }} is damaged or missing: {{ $labels.reason }}"
@@ -56,6 +56,15 @@ spec:
             summary: "Chroma {{ $labels.namespace }}/{{ $labels.chroma }} fails writes, or may have a torn index"
             description: "See the fix: kubectl chroma explain {{ $labels.chroma }} -n {{ $labels.namespace }}"
             runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromaserverstalled
+        - alert: ChromaWritesRefused
+          # A restart ends most faults within a minute. One cause can replace another, which must not start the 2 minutes again.
+          expr: max by (namespace, chroma) (chroma_server_fault) == 1
+          for: 2m
+          labels: {severity: critical}
+          annotations:
+            summary: "Chroma {{ $labels.namespace }}/{{ $labels.chroma }} cannot store writes, so it refuses them"
+            description: "See the cause: kubectl chroma explain {{ $labels.chroma }} -n {{ $labels.namespace }}"
+            runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromawritesrefused
         - alert: ChromaVolumeFull
           # A fast import can fill a volume just before it grows.
           expr: |

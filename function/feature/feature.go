@@ -55,7 +55,7 @@ type Result struct {
 	// Questions are those that only this decision needs.
 	Questions  map[string]reconcile.Requirement
 	Conditions []reconcile.Condition
-	// Unready says why clients cannot reach a ready server.
+	// Unready says why clients cannot reach or use a ready server.
 	Unready finding.Finding
 	// TTL is the longest time to the next reconciliation. Zero: the feature waits for nothing.
 	TTL time.Duration

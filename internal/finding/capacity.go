@@ -24,6 +24,8 @@ func Capacity() []Entry {
 		problem(VolumeFull, of, "PVC <pvc> is full, so the server refuses additions and updates. Reads, deletions and backups go on.",
 			do("The volume is being enlarged. If that lasts, see why", "kubectl describe pvc <pvc> -n <namespace>").when(GrowingPVC).
 				inGeneral("If the volume is already being enlarged, and that takes long, see why"),
+			advise("Make room on the disk of PVC <pvc>, on Node <node>. Additions then work again by themselves.").when(SharedDisk).
+				inGeneral("If the volume shares its disk, free space on that disk. Additions then work again by themselves."),
 			raiseMaxSize,
 			patch("To enlarge the volume", `{"storage":{"size":"<more-space>"}}`).unless(FixedPVC, HasCeiling),
 			moveData, advise(deleteRecords+" Additions then work again by themselves."),

@@ -31,6 +31,10 @@ const (
 	UnboundPVC     Case = "unbound-pvc"   // It has never had a volume.
 	ReplacingPVC   Case = "replacing-pvc" // It is the new one of restore --replace.
 	FixedPVC       Case = "fixed-pvc"     // Its StorageClass cannot expand it.
+	SharedDisk     Case = "shared-disk"   // It is a folder on a larger disk.
+	FullDisk       Case = "full-disk"
+	FullQuota      Case = "full-quota" // A quota of the file system allows no more data.
+	FailingDisk    Case = "failing-disk"
 	ReadOnlyVolume Case = "read-only-volume"
 	ForeignFolder  Case = "foreign-folder"  // It belongs to another user.
 	ReplaceablePVC Case = "replaceable-pvc" // Its disk may be lost, and a backup could replace it.

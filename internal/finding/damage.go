@@ -22,8 +22,8 @@ func Damages() map[Reason]Damage {
 		VolumeOutdated: DamagedServer, PostgresOutdated: DamagedServer, BucketOutdated: DamagedServer,
 		RestoreBlocked: DamagedServer, RestoreIncomplete: DamagedServer,
 
-		VolumeNotWritable: NoDamage,
+		VolumeNotWritable: NoDamage, WritesRefused: NoDamage,
 		// These only weaken the protection.
-		LogIncomplete: NoDamage, WithoutWAL: NoDamage, NotChecked: NoDamage,
+		LogIncomplete: NoDamage, WithoutWAL: NoDamage, NotChecked: NoDamage, LeftInWAL: NoDamage,
 	}
 }

@@ -61,6 +61,8 @@ const (
 	IndexDamaged        Reason = "IndexDamaged"
 	DatabaseDamaged     Reason = "DatabaseDamaged"
 	ServerStalled       Reason = "ServerStalled"
+	WritesRefused       Reason = "WritesRefused"
+	LeftInWAL           Reason = "LeftInWAL"
 	VolumeOutdated      Reason = "VolumeOutdated"
 	DataMissing         Reason = "DataMissing"
 	LogIncomplete       Reason = "LogIncomplete"

@@ -49,14 +49,33 @@ func Volume() []Entry {
 			do("To copy them", "kubectl chroma copy <name> <name>-rescued -n <namespace> --all-tenants")).
 			because("The database has the records and Chroma's write-ahead log, so the agent cannot build it again. " +
 				"A damaged database never becomes a backup. Each start checks it again, until it passes or is replaced."),
-		problem(ServerStalled, on(DataIntact),
-			"The server no longer applies Chroma's write-ahead log of <collections>, or may have damaged their indexes. Requests can fail.",
+		problem(ServerStalled, on(DataIntact), "The server has stalled, so requests can fail.",
 			do("To let the agent repair the volume, restart the server", "kubectl chroma restart <name> -n <namespace>").when(ServerKept),
 			do("If the server stalls again, collect the details for a bug report", "kubectl chroma report <name> -n <namespace>")).
-			inGeneral("The server no longer applies Chroma's write-ahead log of some collections, or may have damaged their indexes. Requests can fail.").
 			because("One entry that Chroma cannot apply stops the writes to all collections. The agent notices this, " +
 				"and asks the function for one restart. Before the next server starts, the agent repairs the entry. " +
-				"DataIntact then says what it repaired. The agent also asks for a restart if the server was killed during writes."),
+				"DataIntact then says what it repaired. The agent also asks for a restart if the server was killed during writes, " +
+				"if SQLite's write lock stays taken, or if the server has not answered for a minute."),
+		problem(WritesRefused, on(DataIntact), "The agent refuses all writes, because the server cannot store them. Reads and backups go on.",
+			advise("Make room on the disk of PVC <pvc>, on Node <node>. Other files than those of Chroma can have filled it.").when(FullDisk).
+				inGeneral("If the disk is full, free space on it. Other files than those of Chroma can have filled it."),
+			patch("If the PVC has a disk of its own, enlarge it", `{"storage":{"size":"<more-space>"}}`).when(FullDisk),
+			advise("Raise the quota of the file system behind PVC <pvc>, or remove other files that count against it.").when(FullQuota).
+				inGeneral("If a quota of the file system is used up, raise it, or remove other files that count against it."),
+			advise("Look for errors of the disk in the kernel log of Node <node>.").when(FailingDisk).
+				inGeneral("After an error of the disk, read the kernel log of the Node."),
+			do("To read the log of the agent", "kubectl logs <pod> -n <namespace> -c watch")).
+			because("After such an error, Chroma can acknowledge writes that it never stores. So the proxy answers each write with 507, " +
+				"also a deletion. When the disk takes writes again, the server restarts if it has to, and writes return."),
+		problem(LeftInWAL, on(DataIntact), "The server runs without the agent, and its database may still be in SQLite's WAL mode. "+
+			"After a full disk, Chroma can then acknowledge writes that it never stores.",
+			advise("Set agent.mode to Enabled in the installation's settings (the chart's value input, or install --input).").
+				then(do("Then restart the server", "kubectl chroma restart <name> -n <namespace>")).when(AgentOff),
+			advise("Correct the cause, or set another image in agent.image in the installation's settings. After an hour, the next Pod tries the image <agent-image> again.").unless(AgentOff),
+			do("To start a Pod with the agent", "kubectl chroma restart <name> -n <namespace>").unless(AgentOff)).
+			because("The agent switches WAL mode off when its Pod stops. The last agent may not have done that: it was older, " +
+				"did not run, met a full disk, or lost its Node. After one orderly stop of a Pod with the agent, the server can run without it. " +
+				"Without the agent, a power failure can also damage the data."),
 		problem(DataMissing, on(DataIntact, ServerReady, DataRestored), "The volume has lost the data that an earlier server had on it.",
 			do("To restore the latest backup on a new volume", "kubectl chroma restore latest --into <name> -n <namespace> --replace").when(AwaitsRestore),
 			advise("The server has started empty, so newer backups lack the data.").
@@ -108,4 +127,29 @@ func OfEmptiedVolume(name string) Finding {
 // OfOutdatedVolume names the backup whose writes a volume lacks.
 func OfOutdatedVolume(ahead chroma.NewerBackup) Finding {
 	return New(VolumeOutdated, Facts{"newer": fmt.Sprintf("%.8s", ahead.Snapshot), "time": ahead.Time.UTC().Format(time.RFC3339)})
+}
+
+// OfFault says why the agent refuses all writes. A fault of the server is a stall, and the others are of the disk.
+func OfFault(fault chroma.Fault) Finding {
+	switch fault {
+	case chroma.FaultDiskFull:
+		return Finding{Reason: WritesRefused, Detail: "The disk is full."}.In(FullDisk)
+	case chroma.FaultQuotaExceeded:
+		return Finding{Reason: WritesRefused, Detail: "A quota of the file system allows no more data."}.In(FullQuota)
+	case chroma.FaultDiskError:
+		return Finding{Reason: WritesRefused, Detail: "The disk has returned an error."}.In(FailingDisk)
+	case chroma.FaultWriteLock:
+		return Finding{Reason: ServerStalled, Detail: "SQLite's write lock stays taken, so the agent refuses all writes."}
+	case chroma.FaultNoAnswer:
+		return Finding{Reason: ServerStalled, Detail: "It no longer answers."}
+	}
+	return Finding{Reason: WritesRefused, Detail: fmt.Sprintf("The agent reports the fault %q.", fault)}
+}
+
+// AfterFault says how a fault ends, while the agent has not yet asked for a restart.
+func AfterFault(fault chroma.Fault) string {
+	if OfFault(fault).Reason == ServerStalled {
+		return "If this lasts, the server restarts by itself."
+	}
+	return "Writes return by themselves when the disk takes them again."
 }

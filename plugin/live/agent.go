@@ -64,7 +64,8 @@ func agentOf(pod *unstructured.Unstructured) map[string]any {
 	return nil
 }
 
-// IsServing tells whether the server in a Pod is ready. A failing agent makes the Pod unready, but not the server.
+// IsServing tells whether the server in a Pod is ready. Its probe passes through the proxy. Another failing container
+// makes the Pod unready, but not the server.
 func IsServing(pod *unstructured.Unstructured) bool {
 	ready := ConditionOf(pod, "Ready")
 	if ready.Status == "True" || ready.Reason != "ContainersNotReady" {

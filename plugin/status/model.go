@@ -47,6 +47,14 @@ func Of(v *live.View) Model {
 		out.Decision = v.Answer.Conditions
 		conditions = append(slices.Clone(v.Answer.Conditions), conditions...)
 	}
+	conditions, hasFault := v.WithFault(conditions)
+	if hasFault { // The cluster still calls the Chroma ready and intact.
+		out.Phase = string(chroma.PhaseFailed)
+		out.Conditions, _ = v.WithFault(out.Conditions)
+		out.Decision = slices.DeleteFunc(slices.Clone(out.Decision), func(c v1.Condition) bool {
+			return c.Type == string(finding.DataIntact)
+		})
+	}
 	if v.Chroma != nil {
 		chromaPart(v, &out)
 	} else {

@@ -48,6 +48,7 @@ func volumeOf(volume *report.Volume, status *chroma.VolumeStatus, memoryLimit in
 	}
 	if volume.Prepared != nil {
 		out.State, out.Affected = string(volume.Prepared.State), volume.Prepared.Collections
+		out.Fault = string(volume.Prepared.Fault)
 		out.WasEmpty, out.WithoutWAL, out.HistoryShortened = volume.Prepared.HadNoData(), volume.Prepared.WithoutWAL, volume.Prepared.HistoryShortened
 	}
 	promises := []chroma.VolumeState{chroma.VolumeEmpty, chroma.VolumeIntact, chroma.VolumeIndexRebuilt}
@@ -103,6 +104,9 @@ func (p printer) volumeLines(volume *v1.Volume, pvc *v1.PVC) {
 	p.line("Content", content)
 	if volume.Collections > 0 || !volume.WasEmpty || volume.ContentUnknown {
 		p.line("Indexes", p.indexes(*volume))
+	}
+	if volume.Fault != "" {
+		p.line("Writes", p.palette.Bad("refused: "+volume.Fault))
 	}
 	if volume.SuspectVectors {
 		p.line("", p.palette.Warn(report.MessageSuspectVectors))
@@ -227,9 +231,13 @@ func (p printer) indexes(volume v1.Volume) string {
 	if len(volume.Affected) > 0 {
 		affected = ": " + strings.Join(volume.Affected, ", ") + affected
 	}
+	intact := p.palette.Good("intact")
+	if volume.Fault != "" {
+		intact = "checked before the fault"
+	}
 	switch chroma.VolumeState(volume.State) {
 	case chroma.VolumeEmpty, chroma.VolumeIntact:
-		return p.palette.Good("intact") + ", " + log
+		return intact + ", " + log
 	case chroma.VolumeIndexRebuilt:
 		return p.palette.Good("rebuilt") + affected + log
 	case chroma.VolumeIndexDamaged:
@@ -239,7 +247,7 @@ func (p printer) indexes(volume v1.Volume) string {
 	case chroma.VolumeServerStalled:
 		return p.palette.Bad("stalled, so requests can fail") + affected + log
 	case chroma.VolumeLogIncomplete:
-		return p.palette.Good("intact") + ", " + p.palette.Warn("log incomplete")
+		return intact + ", " + p.palette.Warn("log incomplete")
 	default:
 		return p.palette.Warn("not checked")
 	}

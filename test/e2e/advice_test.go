@@ -200,6 +200,10 @@ var adviceTable = []struct {
 			afterwards: inTurn((*patient).waitHealthy, applyAgain),
 		},
 	}},
+	{"Faults", nil, []advice{
+		{reasons: reasons{finding.WritesRefused}, outside: "Only an administrator of the Node can free or repair its disk."},
+		{reasons: reasons{finding.LeftInWAL}, outside: "The settings of the installation must first give the Pod its agent."},
+	}},
 	{"Distributed", nil, []advice{
 		{reasons: reasons{finding.PostgresOutdated, finding.BucketOutdated}, outside: "Only the tools of Postgres and of the store bring back their latest state."},
 	}},

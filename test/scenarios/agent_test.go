@@ -43,7 +43,11 @@ func TestServerStartsWithoutBrokenAgent(t *testing.T) {
 			}
 			w.settle()
 			w.want("demo", finding.ServerReady, metav1.ConditionTrue, finding.PodReady)
-			w.want("demo", finding.DataIntact, metav1.ConditionUnknown, finding.NotChecked)
+			want := finding.LeftInWAL // The agent has run before the server, and not after it.
+			if fault.Pull {
+				want = finding.NotChecked
+			}
+			w.want("demo", finding.DataIntact, metav1.ConditionUnknown, want)
 			if took := w.restart(); took > 10*time.Second || w.hasAgent() {
 				t.Errorf("the next start waits for the failed image again: %s", took)
 			}

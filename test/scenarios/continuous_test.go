@@ -87,7 +87,7 @@ func TestContinuousBackupFollowsServer(t *testing.T) {
 	}
 	w.settleWith(image158, withContinuous, often)
 	w.wantContinuous("1 True ContinuousCurrent", "--interval=2s")
-	if limits := w.agentLimits(); w.pod("demo").UID != server || limits[0] != "watch 1 64Mi" {
+	if limits := w.agentLimits(); w.pod("demo").UID != server || limits[0] != "watch 1 256Mi" {
 		t.Errorf("want the same server, and an agent with 1 CPU, got %v", limits)
 	}
 	w.settleWith(image158, withContinuous, often, func(c *chroma.Chroma) { c.Spec.Hibernate = true })

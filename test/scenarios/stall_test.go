@@ -98,7 +98,7 @@ func TestStalledServerStaysWithoutRequest(t *testing.T) {
 	w.wantCompacts(1)
 	w.want("demo", finding.DataIntact, metav1.ConditionFalse, finding.ServerStalled)
 	w.wantMessage(finding.DataIntact,
-		"log of books, or may have damaged their indexes. Requests can fail. Entry 7 waits. The agent asks for a restart only once")
+		"log of books, or may have damaged their indexes. Entry 7 waits. The agent asks for a restart only once")
 	w.wantMessage(finding.DataIntact, "kubectl chroma restart demo")
 
 	w.did(w.report(chroma.VolumeStatus{State: chroma.VolumeIntact}))

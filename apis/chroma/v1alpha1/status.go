@@ -17,6 +17,15 @@ const (
 	PhaseFailed     Phase = "Failed"
 )
 
+// WALAtStop says whether a Pod with the agent leaves the database in WAL mode.
+type WALAtStop string
+
+// What can become of WAL mode.
+const (
+	WALEnds  WALAtStop = "Ends"
+	WALStays WALAtStop = "Stays"
+)
+
 // ChromaStatus is the observed state.
 type ChromaStatus struct {
 	// Phase is Creating, Migrating (distributed only), Ready, Updating, Hibernated or Failed.
@@ -108,6 +117,10 @@ type ChromaStatus struct {
 	// Volume is what the agent reported when it last prepared the volume for the server.
 	// +optional
 	Volume *VolumeStatus `json:"volume,omitempty"`
+	// WALAtStop says what becomes of SQLite's WAL mode when the last Pod with the agent stops. Ends: the agent switches
+	// it off. Stays: it may stay on, which is a risk for a server without the agent.
+	// +optional
+	WALAtStop WALAtStop `json:"walAtStop,omitempty"`
 	// Sizes that the volume and the memory have now. Only a Chroma with spec.storage.maxSize or spec.maxMemory gets them.
 	// +optional
 	Sizes *Sizes `json:"sizes,omitempty"`

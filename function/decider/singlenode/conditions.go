@@ -68,7 +68,7 @@ func intact(reason finding.Reason) metav1.ConditionStatus {
 		return metav1.ConditionTrue
 	case finding.IndexNotBuilt, finding.IndexLacksRoom, finding.IndexDamaged, finding.DatabaseDamaged,
 		finding.DataMissing, finding.LogIncomplete, finding.ServerStalled, finding.VolumeOutdated,
-		finding.VolumeNotWritable:
+		finding.VolumeNotWritable, finding.WritesRefused:
 		return metav1.ConditionFalse
 	}
 	return metav1.ConditionUnknown

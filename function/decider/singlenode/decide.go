@@ -144,7 +144,8 @@ func (a assessment) serverResult(
 	if isReplaced && (data.Reason == finding.IndexNotBuilt || data.Reason == finding.IndexLacksRoom) {
 		data = finding.Finding{} // The next Pod builds the index.
 	}
-	data = a.unlessOutdated(data, d.volume, backups)
+	fault := a.faultFinding(d.pod)
+	data = withFault(a.unlessOutdated(a.unlessLeftInWAL(data, withoutAgent), d.volume, backups), fault)
 	questions := a.questions()
 	maps.Copy(questions, d.pod.questions)
 	maps.Copy(questions, a.pod.mountQuestions(a.Now))
@@ -154,6 +155,7 @@ func (a assessment) serverResult(
 	return feature.Result{
 		Resources: resources, Questions: questions, TTL: min(d.pod.ttl, a.unwatchedTTL(d.size)),
 		Conditions: conditionsOf(a.findingFacts(), server, a.upgradeFinding(d.pod, d.size), data),
+		Unready:    fault,
 	}, server
 }
 

@@ -37,6 +37,8 @@ type memory struct {
 	readySpec  readySpec
 	// volume is the last report of the agent. It can be nil.
 	volume *chroma.VolumeStatus
+	// wal is empty if no Pod with the agent is known to have used the volume.
+	wal chroma.WALAtStop
 	// restored is the message of the restore that has filled the volume.
 	restored    string
 	restore     restore.Memory
@@ -107,6 +109,7 @@ func decodeMemory(status chroma.ChromaStatus) memory {
 		readyImage:   status.Image,
 		readySpec:    decodeReadySpec(status.LastReadySpec),
 		volume:       status.Volume,
+		wal:          walIn(status),
 		restored:     status.Restored,
 		restore:      restore.Memory{Status: status.Restore, NextID: status.NextRestoreID},
 		backups: backup.Attempts{
@@ -135,6 +138,14 @@ func decodeMemory(status chroma.ChromaStatus) memory {
 	return m
 }
 
+// walIn a status. One of an earlier release has only the report of an agent that never left WAL mode.
+func walIn(status chroma.ChromaStatus) chroma.WALAtStop {
+	if status.WALAtStop == "" && status.Volume != nil && !status.Volume.WithoutWAL {
+		return chroma.WALStays
+	}
+	return status.WALAtStop
+}
+
 // encode returns the status with all fields, because Crossplane removes a field that the response leaves out.
 func (m memory) encode() *chroma.ChromaStatus {
 	status := m.unchangedStatus(m.record)
@@ -143,7 +154,7 @@ func (m memory) encode() *chroma.ChromaStatus {
 	status.PVCDeletionPolicy = m.pvc.DeletionPolicy
 	status.Pod, status.PodUID, status.Node = m.pod.name, string(m.pod.uid), m.pod.node
 	status.DefaultImage, status.Image = m.defaultImage, m.readyImage
-	status.Volume, status.Restored = m.volume, m.restored
+	status.Volume, status.WALAtStop, status.Restored = m.volume, m.wal, m.restored
 	status.Restore, status.NextRestoreID = m.restore.Status, m.restore.NextID
 	status.Backup, status.IncompleteBackup = m.backups.Complete, m.backups.Incomplete
 	status.BackupFailure = m.backups.Failure

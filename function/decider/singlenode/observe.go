@@ -108,7 +108,7 @@ func observe(request reconcile.Request) (world, error) {
 		Owner: w.Owner, Labels: workload.Labels(name), Observed: w.ownResources(request), Names: request.Required,
 		Now:        request.Now,
 		Conditions: status.Conditions, Retries: w.memory.refusals.writes,
-		OwnLabels: ownLabels,
+		OwnLabels: ownLabels, Trials: map[string]int32{chroma.RolePod: w.refusalsOfLargerAgent()},
 	})
 	if err := w.readServer(); err != nil {
 		return world{}, err

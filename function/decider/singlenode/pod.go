@@ -42,8 +42,9 @@ type podPlan struct {
 	compaction compaction.HeldRestart
 	// forCapacity says that the Pod is deleted, because the next one has more room with the same sizes.
 	forCapacity bool
-	// repair says what becomes of the agent's request to restart a stalled server. Empty: there is none.
-	repair string
+	// repairs says that the agent asks to restart a server with a stall or a fault, and repairWaits why the Pod stays.
+	repairs     bool
+	repairWaits string
 	// server says whether the server is ready.
 	server finding.Finding
 	// blocked says which change is refused, other than the image.

@@ -83,7 +83,7 @@ func (a assessment) volumeStatus() *chroma.VolumeStatus {
 	if a.pod != nil && !a.pod.hasAgent() || a.volume.Renewed {
 		return nil
 	}
-	return a.memory.volume
+	return withoutFault(a.memory.volume)
 }
 
 // readReports decodes the agent's reports. While the server runs, a container of the agent ends to report a change.
@@ -92,7 +92,8 @@ func (p *serverPod) readReports() {
 	p.prepared, p.report = prepared, prepared
 	if prepared != nil && p.hasAgent() {
 		p.report = unlessUnprotected(new(*prepared), p.versionOf(p.sentImage()), p.agentArguments().KeepLog)
-		p.report.Restart = false // No server has run in this Pod yet, so the request would be that of an earlier Pod.
+		// No server has run in this Pod yet, so the request and the fault would be those of an earlier Pod.
+		p.report.Restart, p.report.Fault = false, ""
 	}
 	for _, container := range []string{objects.Watch, objects.Report} {
 		if changed, at := reportIn(p.Status.ContainerStatuses, container); changed != nil && !at.Before(&since) {
@@ -163,6 +164,9 @@ func (w world) reportFinding(volume chroma.VolumeStatus) finding.Finding {
 	switch protected := intact(found.Reason) == metav1.ConditionTrue; {
 	case volume.State == chroma.VolumeDatabaseDamaged:
 		return DamageFinding(w.chroma, w.memory.backups.Complete, volume.Message)
+	case volume.State == chroma.VolumeServerStalled:
+		found.Detail = finding.Append("It no longer applies Chroma's write-ahead log of "+collections+
+			", or may have damaged their indexes.", volume.Message)
 	case volume.Needs != nil && volume.Needs.IndexLacksRoom &&
 		(found.Reason == finding.IndexNotBuilt || found.Reason == finding.IndexDamaged): // With room, the vectors may return.
 		found.Reason, found.Facts["more-space"] = finding.IndexLacksRoom, w.storage().Enough()

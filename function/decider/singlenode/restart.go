@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"maps"
 
-	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/feature/compaction"
 	"github.com/function-chroma/function-chroma/function/shared/nodes"
 	"github.com/function-chroma/function-chroma/function/shared/protocol"
@@ -28,13 +27,9 @@ func (a assessment) restartForAgent(plan podPlan) podPlan {
 		plan, _ = a.restart(plan)
 		plan.forCapacity = plan.policy == protocol.Delete
 	}
-	// Only the Pod's own report counts, because status.volume can have that of an earlier Pod.
-	if report := a.pod.report; report != nil && report.State == chroma.VolumeServerStalled && report.Restart {
+	if a.pod.asksForRestart() {
 		plan, held = a.restart(plan)
-		plan.repair = "The function restarts the server, and the agent repairs the volume."
-		if why := cmp.Or(held.Waits, held.NoAgent); why != "" {
-			plan.repair = "The function cannot restart the server yet. " + why
-		}
+		plan.repairs, plan.repairWaits = true, cmp.Or(held.Waits, held.NoAgent)
 	}
 	return a.restartForProxy(plan)
 }
@@ -94,9 +89,12 @@ func (a assessment) stallFinding(found finding.Finding, plan podPlan) finding.Fi
 	if found.Reason != finding.ServerStalled {
 		return found
 	}
-	next := plan.repair
+	var next string
 	switch {
-	case next != "":
+	case plan.repairWaits != "":
+		next = "The function cannot restart the server yet. " + plan.repairWaits
+	case plan.repairs:
+		next = "The function restarts the server, and the agent repairs the volume."
 	case a.pod != nil && a.pod.report != nil && !a.pod.report.Restart && plan.policy == protocol.Keep:
 		next = "The agent asks for a restart only once, so the function keeps the server."
 		found = found.In(finding.ServerKept)

@@ -15,7 +15,7 @@ func (a assessment) nextMemory(d decision) memory {
 	next.attempt = a.versions.AttemptAfter(d.record, d.pod.policy == protocol.Apply)
 	next.pvc = a.volume.Memory(a.chroma.Spec.PVCDeletionPolicy)
 	next.defaultImage = a.versions.Desired.KeptDefault
-	next.volume = d.volume
+	next.volume, next.wal = d.volume, a.walAtStop(d.pod.server)
 	next.restored = a.restoredMessage()
 	next.endpoint = a.endpoint()
 	next.generation = a.chroma.GetGeneration()

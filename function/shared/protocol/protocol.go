@@ -37,6 +37,8 @@ type Input struct {
 	Names map[string]reconcile.Found
 	// Content identifies, by role, what is wanted. The API server refused the earlier content: other content is tried at once.
 	Content map[string]string
+	// Trials, by role, is the number of first tries that ask for more than the resource needs. The next try follows soon.
+	Trials map[string]int32
 	// Conditions and Retries in the status of the composite.
 	Conditions []metav1.Condition
 	Retries    []chroma.Retry

@@ -64,7 +64,7 @@ func refusalsOf(in Input, synced string) map[string]Refusal {
 		case retry.Refused != content:
 			// The API server refused the new content. The earlier content was not tried again.
 			retry = chroma.Retry{Role: role, Attempts: 1, Last: now, Refused: content}
-		case in.Now.Sub(retry.Last.Time) >= Backoff(retry.Attempts):
+		case in.Now.Sub(retry.Last.Time) >= in.backoff(retry):
 			retry.Attempts, retry.Last, retry.Tried = retry.Attempts+1, now, false
 		}
 		if message != "" {
@@ -74,7 +74,7 @@ func refusalsOf(in Input, synced string) map[string]Refusal {
 	}
 	refusals := make(map[string]Refusal, len(known))
 	for role, retry := range known {
-		refusals[role] = Refusal{Retry: retry, Wait: max(0, Backoff(retry.Attempts)-in.Now.Sub(retry.Last.Time))}
+		refusals[role] = Refusal{Retry: retry, Wait: max(0, in.backoff(retry)-in.Now.Sub(retry.Last.Time))}
 	}
 	maps.DeleteFunc(refusals, func(role string, refused Refusal) bool {
 		content := in.Content[role]
@@ -109,6 +109,16 @@ func reported(synced string) map[string]string {
 		return nil
 	}
 	return map[string]string{role: strings.TrimPrefix(rest[len(quoted):], ": ")}
+}
+
+// backoff before the next try of a refused write. The wait after a trial only keeps its refusal from counting twice.
+func (in Input) backoff(retry chroma.Retry) time.Duration {
+	const afterTrial = 2 * time.Second
+	trials := in.Trials[retry.Role]
+	if trials > 0 && retry.Attempts <= trials {
+		return afterTrial
+	}
+	return Backoff(retry.Attempts - trials)
 }
 
 // Backoff before the next try of a write that was refused some times: 10 s, 20 s, 40 s, then a minute.

@@ -205,6 +205,8 @@ type Volume struct {
 	ContentUnknown bool `json:"contentUnknown,omitempty"`
 	// What the agent found before the server started, like Intact. The states are those of status.volume.state.
 	State string `json:"state,omitempty"`
+	// Why the agent refuses all writes, like DiskFull. The causes are those of status.volume.fault.
+	Fault string `json:"fault,omitempty"`
 	// The names of the collections that this state is about.
 	Affected []string `json:"affected,omitempty"`
 	// Whether the names of collections are left out, because limited tokens exist and the user cannot read a token for the whole server.

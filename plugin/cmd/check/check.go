@@ -65,6 +65,7 @@ Otherwise, check what a Chroma needs: the definitions, the permissions of Crossp
 lacks a permission, reconciliation hangs silently. If Crossplane has not applied a definition, a dry run shows why.
 
 The command fails for a full volume, a reached ceiling or a recent kill, which the condition CapacityAvailable reports.
+It also fails while the agent refuses all writes, for example after an error of the disk.
 
 For a running single-node server, the command creates a collection, writes to it and deletes it. The readiness probe does
 not notice a server that cannot write. With --deep, the command also searches each collection, which finds damaged indexes.
@@ -163,6 +164,8 @@ func (c *checker) running(ctx context.Context, argument string) error {
 	}
 	c.lostNode(v)
 	c.restore(v)
+	v.ReadVolume(ctx, client)
+	c.fault(v)
 	c.capacity(v)
 	if v.Distributed() {
 		c.conditions(v)

@@ -137,7 +137,11 @@ func read(ctx context.Context, f factory.Factory, argument string) (*live.View, 
 	if err != nil {
 		return nil, err
 	}
-	return live.Glance(ctx, client, of.Kind, namespace, of.Name, f.Now())
+	view, err := live.Glance(ctx, client, of.Kind, namespace, of.Name, f.Now())
+	if err == nil {
+		view.ReadVolume(ctx, client) // Only the agent may know of a fault.
+	}
+	return view, err
 }
 
 // explainName of a reason, of a condition type, or of both: Completed is both.
@@ -173,7 +177,8 @@ func explainName(name string) []explanation {
 // conditionsOf an object, explained, with the fixes for this object. A condition that is good needs no fix.
 func conditionsOf(view *live.View, current func(string) string) ([]explanation, error) {
 	var out []explanation
-	for _, condition := range status.WorstFirst(view, live.Conditions(view.Object)) {
+	conditions, _ := view.WithFault(live.Conditions(view.Object))
+	for _, condition := range status.WorstFirst(view, conditions) {
 		condition.Reason = current(condition.Reason)
 		// Two conditions with the same message have the same finding, and only the function's own answer has it as data.
 		if answer := view.Answer.Condition(condition.Type); answer.Reason == condition.Reason && answer.Message == condition.Message {

@@ -51,7 +51,11 @@ func explainCode(code string) []explanation {
 		"502": {"The server did not answer. If the request was a write, check whether it took effect.", "#clients-get-503-or-502"},
 		"503": {
 			"The request has changed nothing. The server was away for too long, it hibernates, or its volume has lost the database. " +
-				"Or the client sends too many requests at once.", "#clients-get-503-or-502",
+				"Or the server has stalled, or the client sends too many requests at once.", "#clients-get-503-or-502",
+		},
+		"507": {
+			"The write is not stored, because the disk is full, a quota of the file system is used up, or the disk has returned an error. " +
+				"Writes return by themselves when the disk takes them again.", "#clients-get-507",
 		},
 	}[code]
 	return []explanation{{

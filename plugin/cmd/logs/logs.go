@@ -41,7 +41,7 @@ func New(f factory.Factory) *cobra.Command {
 several logs, each line begins with its source. The command exits with 4 if there is no Pod.
 
 The server runs in the container chroma. The agent restores a backup in restore, checks the data in prepare, and runs beside the
-server in watch. With spec.access, watch has the log of the requests, and report says what the agent has found.
+server in watch. That container also has the log of the requests, and report says what the agent has found.
 
 The components of a Vald are agent, gateway, discoverer and indexer. With delivery: Objects, name the ValdRelease as
 vrs/NAME, and its cluster with --context.`,

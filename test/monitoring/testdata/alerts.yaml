@@ -133,6 +133,28 @@ tests:
               summary: "Chroma apps/demo fails writes, or may have a torn index"
               description: "See the fix: kubectl chroma explain demo -n apps"
               runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromaserverstalled
+  - name: ChromaWritesRefused
+    interval: 1m
+    input_series:
+      - series: 'chroma_server_fault{namespace="apps", chroma="demo", cause="DiskFull"}'
+        values: 1 0x19
+      - series: 'chroma_server_fault{namespace="apps", chroma="demo", cause="WriteLock"}'
+        values: 0 1x19
+      - series: 'chroma_server_fault{namespace="apps", chroma="restarted", cause="DiskFull"}'
+        values: 1 1 0x18
+      - series: 'kube_chroma_status_condition{namespace="apps", chroma="demo", type="DataIntact", status="False", reason="WritesRefused"}'
+        values: 0x20
+    alert_rule_test:
+      - {eval_time: 1m, alertname: ChromaWritesRefused}
+      - {eval_time: 2m, alertname: ChromaDataDamaged}
+      - eval_time: 2m
+        alertname: ChromaWritesRefused
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: apps, chroma: demo}
+            exp_annotations:
+              summary: "Chroma apps/demo cannot store writes, so it refuses them"
+              description: "See the cause: kubectl chroma explain demo -n apps"
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromawritesrefused
   - name: ChromaVolumeFull
     interval: 1m
     input_series:

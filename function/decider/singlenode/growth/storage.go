@@ -99,7 +99,7 @@ func (s Storage) finding(outcome Outcome, previous feature.Condition, now time.T
 		}
 		found = found.Adding(s.Trouble)
 		if s.isShared() {
-			found = found.Adding("The volume shares its disk, so other files can have filled it.")
+			found = found.Adding("The volume shares its disk, so other files can have filled it.").In(finding.SharedDisk)
 		}
 	case s.Ceiling == 0:
 	case isBlocked:

@@ -146,15 +146,13 @@ spec:
   - args:
     - run
     - /config.yaml
+    env:
+    - name: CHROMA_LISTEN_ADDRESS
+      value: 127.0.0.1
+    - name: CHROMA_PORT
+      value: "8002"
     image: docker.io/chromadb/chroma:1.5.9
     imagePullPolicy: IfNotPresent
-    livenessProbe:
-      failureThreshold: 6
-      httpGet:
-        path: /api/v2/heartbeat
-        port: http
-      periodSeconds: 10
-      timeoutSeconds: 5
     name: chroma
     ports:
     - containerPort: 8000
@@ -177,7 +175,7 @@ spec:
         - ALL
       readOnlyRootFilesystem: true
     startupProbe:
-      failureThreshold: 600
+      failureThreshold: 2147483647
       httpGet:
         path: /api/v2/heartbeat
         port: http
@@ -197,6 +195,7 @@ spec:
   - args:
     - watch
     - --folder=/data
+    - --server=http://127.0.0.1:8002
     command:
     - /agent
     env:
@@ -217,8 +216,8 @@ spec:
       protocol: TCP
     resources:
       limits:
-        cpu: 100m
-        memory: 64Mi
+        cpu: "1"
+        memory: 256Mi
       requests:
         cpu: 100m
         memory: 64Mi
@@ -228,11 +227,42 @@ spec:
         drop:
         - ALL
       readOnlyRootFilesystem: true
+    startupProbe:
+      failureThreshold: 2147483647
+      periodSeconds: 1
+      tcpSocket:
+        port: 8000
+      timeoutSeconds: 5
     terminationMessagePath: /dev/termination-log
     terminationMessagePolicy: File
     volumeMounts:
     - mountPath: /data
       name: data
+    - mountPath: /tmp
+      name: tmp
+  - args:
+    - report
+    command:
+    - /agent
+    image: ghcr.io/function-chroma/function-chroma:v0.1.0
+    imagePullPolicy: IfNotPresent
+    name: report
+    resources:
+      limits:
+        cpu: 50m
+        memory: 32Mi
+      requests:
+        cpu: 50m
+        memory: 32Mi
+    securityContext:
+      allowPrivilegeEscalation: false
+      capabilities:
+        drop:
+        - ALL
+      readOnlyRootFilesystem: true
+    terminationMessagePath: /dev/termination-log
+    terminationMessagePolicy: File
+    volumeMounts:
     - mountPath: /tmp
       name: tmp
   dnsPolicy: ClusterFirst

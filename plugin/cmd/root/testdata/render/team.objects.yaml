@@ -511,14 +511,6 @@ spec:
       value: "8002"
     image: docker.io/chromadb/chroma:1.5.9
     imagePullPolicy: IfNotPresent
-    livenessProbe:
-      failureThreshold: 6
-      httpGet:
-        path: /api/v2/heartbeat
-        port: http
-        scheme: HTTPS
-      periodSeconds: 10
-      timeoutSeconds: 5
     name: chroma
     ports:
     - containerPort: 8000
@@ -545,7 +537,7 @@ spec:
         - ALL
       readOnlyRootFilesystem: true
     startupProbe:
-      failureThreshold: 600
+      failureThreshold: 2147483647
       httpGet:
         path: /api/v2/heartbeat
         port: http
@@ -608,6 +600,12 @@ spec:
         drop:
         - ALL
       readOnlyRootFilesystem: true
+    startupProbe:
+      failureThreshold: 2147483647
+      periodSeconds: 1
+      tcpSocket:
+        port: 8000
+      timeoutSeconds: 5
     terminationMessagePath: /dev/termination-log
     terminationMessagePolicy: File
     volumeMounts:
@@ -628,11 +626,7 @@ spec:
       name: certificate
       readOnly: true
   - args:
-    - watch
-    - --report=/data
-    - --folder=/none
-    - --address=127.0.0.1:0
-    - --backups=127.0.0.1:0
+    - report
     command:
     - /agent
     image: ghcr.io/function-chroma/function-chroma:v0.1.0
@@ -654,9 +648,6 @@ spec:
     terminationMessagePath: /dev/termination-log
     terminationMessagePolicy: File
     volumeMounts:
-    - mountPath: /data
-      name: data
-      readOnly: true
     - mountPath: /tmp
       name: tmp
   dnsPolicy: ClusterFirst
