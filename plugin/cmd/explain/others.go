@@ -4,11 +4,12 @@ import (
 	"slices"
 	"strings"
 
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
 // others are the names that users meet, but that the function does not write.
-func others() []finding.Entry { return slices.Concat(ofCrossplane(), ofKubelet(), alerts()) }
+func others() []finding.Entry { return slices.Concat(ofCrossplane(), ofKubelet(), faults(), alerts()) }
 
 func entry(name, meaning string, fixes ...finding.Fix) finding.Entry {
 	return finding.Entry{Reason: finding.Reason(name), Message: meaning, Fixes: fixes}
@@ -32,6 +33,17 @@ func ofCrossplane() []finding.Entry {
 			do("To let Crossplane continue", "kubectl annotate chroma NAME -n NAMESPACE crossplane.io/paused-")),
 		entry("ApiError", "This reason of ChromaDB.Operator is now ReconcileError. "+refused, why),
 	}
+}
+
+// faults are the values of status.volume.fault, and of the label cause of the metric chroma_server_fault.
+func faults() (entries []finding.Entry) {
+	for _, fault := range []chroma.Fault{
+		chroma.FaultDiskFull, chroma.FaultQuotaExceeded, chroma.FaultDiskError, chroma.FaultWriteLock, chroma.FaultNoAnswer,
+	} {
+		entries = append(entries, entry(string(fault), finding.OfFault(fault).Text()+" "+finding.AfterFault(fault),
+			do("To see the fix", "kubectl chroma explain NAME -n NAMESPACE")))
+	}
+	return entries
 }
 
 // ofKubelet are the reasons of its events.

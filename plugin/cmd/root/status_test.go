@@ -39,10 +39,14 @@ func TestStatusOfEveryState(t *testing.T) {
 			}
 			switch name {
 			case "volume-growing", "volume-at-ceiling", "volume-cannot-grow", "volume-over-quota",
-				"volume-full", "volume-full-at-max", "volume-full-fixed":
+				"volume-full", "volume-full-at-max", "volume-full-fixed", "volume-full-shared":
 				most++ // The StorageClass, on which the advice depends.
 			case "volume-read-only", "volume-of-root":
 				most++ // The Node of a server that is not ready, beside the objects of its backups.
+			case "proxy-down":
+				most += 3 // The LimitRanges, ResourceQuotas and the Node that must allow the next Pod.
+			case "proxy-failed":
+				most += 6 // The same, and the Secrets with the tokens.
 			case "memory-growing", "memory-cannot-grow":
 				most += 3 // The LimitRanges, ResourceQuotas and Nodes that must allow the larger Pod.
 			}
