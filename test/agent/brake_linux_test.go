@@ -112,6 +112,13 @@ func TestRowsOfMetadataFillNoVolume(t *testing.T) {
 		"KeyBeyondPageOfIndex": {level.All, version, func(random *rand.Rand) map[string]any {
 			return map[string]any{strings.Repeat("k", 1010): numbers(random, 2, 10)}
 		}},
+		"NewKeys": {level.All, version, func(random *rand.Rand) map[string]any {
+			metadata := map[string]any{}
+			for _, key := range numbers(random, 100, 36*36*36*36) {
+				metadata[strconv.FormatInt(int64(key), 36)] = 1
+			}
+			return metadata
+		}},
 		"SparseVector": {level.All, server.VecturaDB, func(random *rand.Rand) map[string]any {
 			indices := slices.Compact(slices.Sorted(slices.Values(numbers(random, 75, 1000))))
 			return map[string]any{strings.Repeat("k", 100): map[string]any{

@@ -12,8 +12,8 @@ import (
 // Unsaved returns the bytes that the indexes take when the server next saves them. Deletions make it save too. Even a
 // read creates the missing index of a collection with a dimension: after a restore, or after a refused first write.
 //
-// It includes the largest schema. A record with a new key makes the server write the whole schema into the WAL, and so
-// does the deletion of a collection.
+// It includes the largest schema. A record with a new key makes the server write the whole schema again, and so does
+// the deletion of a collection. The new copy gets pages of its own, in the WAL and in the database.
 func Unsaved(ctx context.Context, db sqlite.Reader) (total int64, err error) {
 	settings := "NULL"
 	for _, column := range []string{columnConfiguration, columnSchema} {
@@ -23,7 +23,8 @@ func Unsaved(ctx context.Context, db sqlite.Reader) (total int64, err error) {
 			settings = "coalesce(c." + column + ", " + settings + ")"
 		}
 	}
-	if total, err = db.Number(ctx, `SELECT max(octet_length(`+settings+`)) FROM collections c`); err != nil {
+	total, err = db.Number(ctx, `SELECT ? * max(octet_length(`+settings+`)) FROM collections c`, copies)
+	if err != nil {
 		return 0, err
 	}
 	err = db.Each(ctx, func(row sqlite.Scanner) error {
