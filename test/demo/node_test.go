@@ -196,8 +196,9 @@ func (n *node) start(pod *corev1.Pod) {
 	}
 	watch.Folder, watch.Server, watch.Address, watch.Backups = options.Volume, running.URL, "127.0.0.1:0", "127.0.0.1:0"
 	proxy := strings.Replace(server.FreeAddress(n.t), "127.0.0.1", podIP, 1)
+	n.urls = append(n.urls, "http://"+proxy)
 	if watch.Tokens != "" {
-		watch.Tokens, watch.LimitedTokens, n.urls = n.t.TempDir(), n.t.TempDir(), append(n.urls, "http://"+proxy)
+		watch.Tokens, watch.LimitedTokens = n.t.TempDir(), n.t.TempDir()
 		mounted.Secret(n.t, watch.Tokens, map[string]string{"app": token})
 	}
 	beside, _ := n.container(append(arguments.Write(&watch), "--proxy="+proxy, "--password="+filepath.Join(n.folder, "password"))...)

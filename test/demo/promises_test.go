@@ -43,7 +43,7 @@ func TestPromises(t *testing.T) {
 				n.deletePod()
 			},
 			condition: string(finding.DataIntact),
-			want:      outcome{Started: twice, Reason: string(finding.NotChecked), Open: true, WithoutAgent: true},
+			want:      outcome{Started: twice, Reason: string(finding.LeftInWAL), Open: true, WithoutAgent: true},
 		},
 		"OlderVersionDoesNotStart": {
 			change: func(n *node) {

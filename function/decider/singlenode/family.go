@@ -20,6 +20,7 @@ func (w world) family() corev1.IPFamily {
 // listens on IPv4. An earlier release created such a Pod, or the Service did not exist yet. The proxy listens on
 // both.
 func (w world) listensOnWrongFamily() bool {
-	return w.family() == corev1.IPv6Protocol && netutils.IsIPv6String(w.pod.Status.PodIP) && !objects.HasProxy(w.pod.Pod) &&
-		!w.pod.isReady() && !objects.ListensOnIPv6(w.pod.GetAnnotations()[chroma.AnnotationConfig])
+	return w.family() == corev1.IPv6Protocol && netutils.IsIPv6String(w.pod.Status.PodIP) &&
+		!objects.HasProxy(w.pod.Pod) && !w.pod.isReady() &&
+		!objects.ListensOnIPv6(w.pod.GetAnnotations()[chroma.AnnotationConfig])
 }

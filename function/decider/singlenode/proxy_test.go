@@ -17,12 +17,12 @@ func proxyContainer() corev1.Container {
 }
 
 func TestProxyThatDoesNotServe(t *testing.T) {
-	ago := func(seconds time.Duration) metav1.Time { return metav1.NewTime(born().Add(-seconds * time.Second)) }
-	runs := func(seconds time.Duration, started bool) corev1.ContainerStatus {
+	ago := func(seconds int) metav1.Time { return metav1.NewTime(born().Add(-time.Duration(seconds) * time.Second)) }
+	runs := func(seconds int, started bool) corev1.ContainerStatus {
 		running := &corev1.ContainerStateRunning{StartedAt: ago(seconds)}
 		return corev1.ContainerStatus{State: corev1.ContainerState{Running: running}, Started: &started, Ready: started}
 	}
-	ended := func(from, until time.Duration) corev1.ContainerStatus {
+	ended := func(from, until int) corev1.ContainerStatus {
 		end := &corev1.ContainerStateTerminated{ExitCode: 2, StartedAt: ago(from), FinishedAt: ago(until)}
 		return corev1.ContainerStatus{State: corev1.ContainerState{Terminated: end}}
 	}
@@ -36,7 +36,7 @@ func TestProxyThatDoesNotServe(t *testing.T) {
 	cases := map[string]struct {
 		server, proxy corev1.ContainerStatus
 		// unready is for how many seconds the Pod has not been ready. 0: since its start.
-		unready  time.Duration
+		unready  int
 		want     proxyState
 		givesWay bool
 		ready    bool
