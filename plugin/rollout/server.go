@@ -150,6 +150,9 @@ func IsChecked(v *live.View) bool {
 // format, which protectionNotes announces.
 func Unchecked(v *live.View) string {
 	intact, now := live.ConditionOf(v.XR, string(finding.DataIntact)), v.Chroma.Status
+	if intact.Reason == string(finding.LeftInWAL) { // The Pod has no agent.
+		return intact.Message
+	}
 	if intact.Reason != string(finding.NotChecked) {
 		return ""
 	}
