@@ -31,8 +31,8 @@ func (s *setup) measure(plan traffic.Plan) outcome {
 	stop, began := s.peaks(), time.Now()
 	o := outcome{Result: traffic.Run(s.Context(), s.target, plan)}
 	o.peak = stop()
-	s.Logf("%d requests in %.0f s, of which %d searches for files. %d failed. Peaks: server %s, agent %s, gateway %s, WAL %d MiB, other files %d MiB",
-		o.Requests, time.Since(began).Seconds(), o.FileSearches, len(o.Failures), o.peak.Server, o.peak.Agent, o.peak.Gateway, o.peak.WAL>>20, o.peak.Disk>>20)
+	s.Logf("%d requests in %.0f s, of which %d searches for files. %d failed. Peaks: server %s, agent %s, report %s, gateway %s, WAL %d MiB, other files %d MiB",
+		o.Requests, time.Since(began).Seconds(), o.FileSearches, len(o.Failures), o.peak.Server, o.peak.Agent, o.peak.Report, o.peak.Gateway, o.peak.WAL>>20, o.peak.Disk>>20)
 	return o
 }
 
@@ -55,28 +55,34 @@ func TestTwin(t *testing.T) {
 	skip.Below(t, level.Merge)
 	server.Require(t, version)
 	plan, agent := traffic.Plan{Seed: number(t, "TWIN_SEED", "1"), Rounds: int(number(t, "TWIN_ROUNDS", "80"))}, buildAgent(t)
-	first := start(t, agent, parts{})
-	alone := first.measure(plan)
-	must(t, first.server.Kill())
-	if failures := slices.DeleteFunc(alone.Failures, overlapped); len(failures)+len(alone.Wrong) > 0 {
-		t.Fatalf("Chroma alone must serve this traffic, got %q and %q", failures, alone.Wrong)
+	twins := map[string]outcome{}
+	for _, version := range []string{version, server.VecturaDB} {
+		t.Run("Alone/"+version, func(t *testing.T) {
+			server.Require(t, version)
+			alone := start(t, agent, parts{version: version, alone: true}).measure(plan)
+			if failures := slices.DeleteFunc(alone.Failures, overlapped); len(failures)+len(alone.Wrong) > 0 {
+				t.Fatalf("the server alone must serve this traffic, got %q and %q", failures, alone.Wrong)
+			}
+			twins[version] = alone
+		})
 	}
 	for name, with := range map[string]parts{
-		"WithoutProxy":     {agent: true},
-		"Access":           {agent: true, access: true},
-		"Gateway":          {agent: true, gateway: true},
-		"AccessAndGateway": {agent: true, access: true, gateway: true},
+		"Shortest":          {version: version},
+		"ShortestVecturaDB": {version: server.VecturaDB},
+		"Access":            {version: version, access: true},
+		"Gateway":           {version: version, gateway: true},
+		"AccessAndGateway":  {version: version, access: true, gateway: true},
 	} {
 		t.Run(name, func(t *testing.T) {
+			alone, hasRun := twins[with.version]
+			if !hasRun {
+				t.Skip("the server alone has not run")
+			}
 			s, plan := start(t, agent, with), plan
 			if with.gateway {
-				plan.Halfway = s.restart
+				plan.Halfway = s.replace
 			}
 			ours := s.measure(plan)
-			// Promise 2 states this limit. A damaged index would fail all searches.
-			if !with.access && !with.gateway && len(ours.Failures) < ours.FileSearches/2 {
-				ours.Failures = slices.DeleteFunc(ours.Failures, overlapped)
-			}
 			if problems := slices.Concat(ours.Failures, ours.Wrong); len(problems) > 0 {
 				t.Errorf("%d requests failed or got a wrong answer, for example:\n%s", len(problems), strings.Join(problems[:min(10, len(problems))], "\n"))
 			}
@@ -86,8 +92,10 @@ func TestTwin(t *testing.T) {
 			for _, problem := range exceeded(peakLimits(alone, ours.peak)) {
 				t.Errorf("during the traffic, %s", problem)
 			}
-			if s.sample().Agent == (traffic.Usage{}) {
-				t.Error("the agent has ended")
+			for _, status := range s.reported() {
+				if status.Fault != "" || status.Restart {
+					t.Errorf("want no alarm, got %+v", status)
+				}
 			}
 			must(t, retry.Policy{Timeout: time.Minute, Pause: 100 * time.Millisecond}.Do(t.Context(), func() (bool, error) {
 				if problems := exceeded(restLimits(s.sample())); len(problems) > 0 {
