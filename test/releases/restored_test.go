@@ -42,7 +42,7 @@ func forEachStored(t *testing.T, test func(*testing.T, stored)) {
 	for _, commit := range commits {
 		folder := filepath.Dir(commit)
 		t.Run(filepath.Base(folder), func(t *testing.T) {
-			if release := filepath.Base(folder); release != releases.A && release != releases.F {
+			if release := filepath.Base(folder); release != releases.A && release != releases.G {
 				skip.Below(t, level.Merge)
 			}
 			objects, err := releases.ReadObjects(folder)

@@ -20,6 +20,7 @@ const (
 	D = "e7d5cfa4"
 	E = "7fd5bb64"
 	F = "43fb73ee"
+	G = "c138e6c1"
 )
 
 // HasSteps says whether a release has continuous backups.

@@ -29,7 +29,7 @@ func TestStepsRestoreWhole(t *testing.T) { //nolint:tparallel // Its servers nee
 				t.Parallel()
 				now := agentOf(t, current(t), program.Restic(t))
 				stored, then := stepsOf(t, release, version)
-				if release == F && version == server.VecturaDB {
+				if release == F && version == server.VecturaDB || release == G {
 					// Here, the step that ends the second also has the first deletion of spoil. The restore undoes it,
 					// and records that come back are last.
 					const name = "default_database/articles"

@@ -1,0 +1,65 @@
+# A product search in one cluster. The agents have their own node pool and keep their indexes on volumes. Clients use an Ingress.
+# Before you apply it, install the Vald Helm Operator, create the namespace, and label the Nodes: see docs/guides/vald.md.
+apiVersion: vald.vdaas.org/v1
+kind: ValdOperatorRelease
+metadata:
+  name: my-vor
+  namespace: vald
+spec:
+  backup: # Create the Secret first, as docs/guides/backup.md says, or remove these lines.
+    schedule: "0 3 * * *"
+    repositorySecret: {name: products-backup}
+    restoreOnCreate: true # A new object waits for the repository, and restores its latest backup.
+    keep: {daily: 7, weekly: 4}
+  vectorEngine:
+    name: products
+    vald:
+      agent:
+        ngt:
+          dimension: 384 # The length of your vectors.
+          distanceType: cos
+          searchEdgeSize: 50 # With the default of 10, searches miss many of the nearest vectors.
+        persistentVolume:
+          enabled: true # The function computes the size from the memory of an agent.
+          storageClass: standard # A StorageClass of your cluster.
+      gateway:
+        indexReplica: 2 # Two agents store each vector.
+        serviceType: ClusterIP
+        ingress: {enabled: true, host: products.example.org}
+      indexer: {indexDuration: 1m, saveDuration: 10m} # Searches find only indexed vectors. A crash loses unsaved ones.
+      discoverer: {kind: Deployment}
+      defaults: {logLevel: info}
+      overlay:
+        spec:
+          # All but auto_index_length is for a lost Node: see docs/guides/vald-data.md.
+          agent:
+            tolerations: &tolerations # The last two repeat those of the node pools, which this list replaces.
+              # Writes fail until Kubernetes evicts a lost agent. By default, it waits five minutes.
+              - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 10}
+              - {key: namespace, operator: Exists, effect: NoSchedule}
+              - {key: type, operator: Exists}
+          manager:
+            index:
+              tolerations: *tolerations
+              indexer: {auto_index_length: 1} # Otherwise, an agent with fewer than 100 new vectors waits up to an hour.
+          discoverer: {minReplicas: 2}
+          defaults:
+            grpc:
+              client: # Searches stop waiting for a lost agent before its eviction.
+                call_option: {wait_for_ready: false}
+                backoff: {retry_count: 2}
+                dial_option: {backoff_max_delay: 5s}
+  infrastructure:
+    - clusters:
+        - {name: shop, id: shop-1} # The ValdRelease is called vald-shop: the namespace and this name.
+      active: true
+      role: production # The role and the type become labels of the ValdRelease.
+      type: on-premises
+      nodePools:
+        # For each pool: the number of Nodes, and the size of one Node.
+        agent:
+          replicas: 4
+          machineResource: {cpu: "16", memory: 64Gi}
+        general:
+          replicas: 2
+          machineResource: {cpu: "4", memory: 8Gi}
