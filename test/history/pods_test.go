@@ -136,6 +136,7 @@ func (p *pods) startStore() {
 
 func (p *pods) startWatch(s *served) {
 	p.start(&p.watch, p.address.plugin, p.agent, "watch", "--continuous", "--folder="+s.folder, "--server="+s.running.URL,
+		"--proxy=127.0.0.1:0",
 		"--address="+p.address.plugin, "--backups="+p.address.backups, "--password="+p.path("password"),
 		"--termination-log="+p.path("none"))
 }

@@ -72,6 +72,7 @@ func (a agent) watch(ctx context.Context, volume, server string, more ...string)
 	w := watcher{url: "http://" + addresses[0], backups: "https://" + addresses[1]}
 	w.stop, err = start(ctx, w.url, a.program, append([]string{
 		"watch", "--folder=" + volume, "--server=" + server, "--address=" + addresses[0], "--backups=" + addresses[1], "--password=" + secret,
+		"--proxy=127.0.0.1:0",
 		"--termination-log=" + filepath.Join(a.scratch, "none"),
 	}, more...)...)
 	return w, err

@@ -22,6 +22,8 @@ type difference struct {
 	Why string `json:"why"`
 	// Lines of the older surface. A * stands for any text.
 	Lines []string `json:"lines"`
+	// Undocumented lines are in no manual for users, so they can be those of the newest release.
+	Undocumented bool `json:"undocumented"`
 }
 
 // A release with its surface.
@@ -59,7 +61,7 @@ func judge(releases []release, differences []difference, now surface) (found ver
 				found.Mistakes = append(found.Mistakes, fmt.Sprintf("%q has no reason: add why", line))
 			case len(matched) == 0:
 				found.Mistakes = append(found.Mistakes, fmt.Sprintf("%q excuses nothing: remove it", line))
-			case slices.ContainsFunc(ofNewest, pattern.MatchString):
+			case !one.Undocumented && slices.ContainsFunc(ofNewest, pattern.MatchString):
 				found.Mistakes = append(found.Mistakes, fmt.Sprintf("%q excuses a line of the newest release, %s: restore what it offered", line, newest.name))
 			default:
 				for _, line := range matched {

@@ -35,3 +35,8 @@
   - plugin adopt requires --as
   - plugin incident declare requires --version
   - plugin upgrade apply requires --image
+- why: Only the function wrote these flags, into Pods that keep their own agent. The container report has its own command.
+  undocumented: true
+  lines:
+  - agent watch --report string
+  - agent watch --reported bool
