@@ -261,7 +261,7 @@ e2e: $(addprefix $(BIN)/,$(E2E_TOOLS)) ## Run the tests on a new, real cluster. 
 E2E_CI := TestExample TestImageSize TestDataStays TestDeletion TestRetainRightBefore TestRetainWhileDown \
   TestRefusals TestWebhook TestDistributedObjects TestVald \
   TestDamagedIndexIsRebuilt TestMistypedTag TestCopy TestAccess TestChart TestGateway \
-  TestValdKeepsVectors TestContinuousBackup TestUpgradeFromRelease
+  TestValdKeepsVectors TestContinuousBackup TestUpgradeFromRelease TestNeighbourFillsDisk
 # CI upgrades only from the last release.
 LAST_RELEASE = $$(sort test/releases/testdata/*/commit.txt | tail -1 | cut -d" " -f2 | cut -c1-8)
 

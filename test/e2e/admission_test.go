@@ -47,7 +47,7 @@ func TestRefusedReplacement(t *testing.T) {
 	})
 	s.wait("quota counted", 30*time.Second, func() (string, bool) {
 		seen := s.kubectl("get", "resourcequota", "full", "-o", "jsonpath={.status.used.limits\\.memory}")
-		return seen, seen == "576Mi" // 64Mi are for the agent.
+		return seen, seen == "800Mi" // 256Mi are for the proxy, and 32Mi for report.
 	})
 	refused("quota", "1Gi", "exceeded quota: full, requested: limits.memory=1Gi, used: limits.memory=0, limited: limits.memory=600Mi")
 

@@ -218,7 +218,7 @@ func stallAfterRestart(p *patient) {
 	p.must(err)
 	id := slices.Sorted(maps.Keys(p.single.data[dataset.Default("plain")].Records))[0]
 	bad := client.Records{IDs: []string{id}, Metadatas: []map[string]any{{"chroma:document": 7}}}
-	p.Logf("the answer to the update: %v", server.Update(p.Context(), plain.ID, bad))
+	p.Logf("the answer to the update: %v", p.pastProxy("demo").Update(p.Context(), plain.ID, bad))
 }
 
 func leaveOldIndex(p *patient) {

@@ -103,7 +103,7 @@ var adviceTable = []struct {
 		{reasons: reasons{finding.CompactFailed}, provoke: inTurn(killCompaction, serverRuns)},
 		{
 			reasons:    reasons{finding.ServerStalled},
-			provoke:    inTurn(setSpec(`access: null`), serverRuns, stallAfterRestart), // The proxy would refuse the write.
+			provoke:    inTurn(serverRuns, stallAfterRestart),
 			afterwards: inTurn((*patient).waitHealthy, applyAgain),
 		},
 	}},

@@ -93,7 +93,7 @@ func TestServerStartsWithoutAgent(t *testing.T) {
 	}
 }
 
-// TestCrashingAgentStopsNoServer while clients work.
+// TestCrashingAgentStopsNoServer, until the kubelet lets the proxy wait. A new Pod then ends the wait.
 func TestCrashingAgentStopsNoServer(t *testing.T) {
 	overlap(t)
 	s := newScene(t, 1)
@@ -104,25 +104,27 @@ func TestCrashingAgentStopsNoServer(t *testing.T) {
 	s.waitReady("demo", "1.5.9")
 	s.write("demo")
 	pod := s.pod("demo").UID
-	for range 3 {
-		s.wait("agent killed", patience, func() (string, bool) { return "the agent does not run", killAgent(string(pod)) })
-		s.verify("demo")
-	}
-	// The kubelet now restarts the agent only after some time.
-	s.wait("agent stopped", patience, func() (string, bool) {
-		killAgent(string(pod))
-		statuses := s.pod("demo").Status.ContainerStatuses
-		watch := slices.IndexFunc(statuses, func(c corev1.ContainerStatus) bool { return c.Name == objects.Watch })
-		return "the agent runs", statuses[watch].State.Running == nil
-	})
+	answers := func() (string, bool) { return "no answer", s.server("demo").Heartbeat(t.Context()) == nil }
+	s.wait("agent killed", patience, func() (string, bool) { return "the agent does not run", killAgent(string(pod)) })
+	s.wait("the next proxy", patience, answers)
 	s.verify("demo")
-	now := s.pod("demo")
-	if now.UID != pod || now.Status.ContainerStatuses[0].RestartCount > 0 {
-		t.Error("the server was restarted")
+	if s.pod("demo").UID != pod {
+		t.Fatal("one crash of the proxy has replaced the Pod")
 	}
-	if phase := s.chroma("demo").Status.Phase; phase != chroma.PhaseReady {
-		t.Errorf("status.phase: want Ready, got %s", phase)
-	}
+	s.wait("a new Pod", 3*time.Minute, func() (string, bool) {
+		killAgent(string(pod))
+		now := s.pod("demo")
+		if now == nil || now.UID != pod {
+			return "no Pod", now != nil
+		}
+		if slices.ContainsFunc(now.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool { return c.Name == objects.Container && c.RestartCount > 0 }) {
+			t.Fatal("the kubelet has restarted the server")
+		}
+		return "the first Pod", false
+	})
+	s.waitReady("demo", "1.5.9")
+	s.waitCondition("demo", "DataIntact", "True", "Intact")
+	s.verify("demo")
 }
 
 // TestDeletedLogIsReported while the server runs. `chroma vacuum` lets Chroma delete the log, too.

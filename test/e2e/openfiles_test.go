@@ -38,16 +38,21 @@ func (s *scene) raisesOpenFiles(name string) {
 // processWith returns the process in a Pod that has an argument.
 func (s *scene) processWith(pod, argument string) procfs.Proc {
 	s.Helper()
+	return s.processesWith(pod, argument)[0]
+}
+
+func (s *scene) processesWith(pod, argument string) []procfs.Proc {
+	s.Helper()
 	all, err := procfs.AllProcs()
-	i := slices.IndexFunc(all, func(process procfs.Proc) bool {
+	all = slices.DeleteFunc(all, func(process procfs.Proc) bool {
 		words, _ := process.CmdLine()
 		groups, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cgroup", process.PID))
-		return slices.Contains(words, argument) && bytes.Contains(groups, []byte(pod))
+		return !slices.Contains(words, argument) || !bytes.Contains(groups, []byte(pod))
 	})
-	if i < 0 {
+	if len(all) == 0 {
 		s.Fatalf("no process of the Pod has the argument %s: %v", argument, err)
 	}
-	return all[i]
+	return all
 }
 
 func (s *scene) ownerOfProcess(process procfs.Proc) *syscall.Credential {

@@ -22,6 +22,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/decider/singlenode/objects"
 	"github.com/function-chroma/function-chroma/function/shared/workload"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -92,7 +93,10 @@ type contestant struct {
 // cpu of its processes, in milliseconds.
 func (c contestant) cpu() (server, agent float64) {
 	of := func(pid int) float64 {
-		process, _ := procfs.NewProc(pid)
+		process, err := procfs.NewProc(pid)
+		if err != nil { // Chroma alone has no agent.
+			return 0
+		}
 		stat, _ := process.Stat()
 		return 1000 * stat.CPUTime()
 	}
@@ -113,8 +117,12 @@ func (f filtered) send(s *scene, to contestant, id string, round int) float64 {
 
 // measure the median time and the mean CPU time. The two Chromas take turns.
 func (f filtered) measure(s *scene, tuning string, both [2]contestant, rounds int) {
-	collection, err := both[0].Collection(s.Context(), f.in.name)
-	s.must(err)
+	var ids [2]string
+	for i := range both {
+		collection, err := both[i].Collection(s.Context(), f.in.name)
+		s.must(err)
+		ids[i] = collection.ID
+	}
 	const warmUp = 5
 	var took [2][]float64
 	var server, agent [2]float64
@@ -123,7 +131,7 @@ func (f filtered) measure(s *scene, tuning string, both [2]contestant, rounds in
 			if round == warmUp {
 				server[i], agent[i] = both[i].cpu()
 			}
-			took[i] = append(took[i], f.send(s, both[i], collection.ID, round))
+			took[i] = append(took[i], f.send(s, both[i], ids[i], round))
 		}
 	}
 	var medians, means [2]float64
@@ -188,6 +196,28 @@ func TestMeasureSearches(t *testing.T) {
 	})
 }
 
+// TestMeasureProxy compares the Pod of the shortest manifest with one that has no agent. Both get the same records.
+func TestMeasureProxy(t *testing.T) {
+	if world.node == nil {
+		skip.CannotRunf(t, "this measurement runs on its own node")
+	}
+	records, err := strconv.Atoi(cmp.Or(os.Getenv("RECORDS"), "100000"))
+	s := newScene(t, 2)
+	s.must(err)
+	bare := s.copyComposition("chromas."+chroma.Group, "bare", fields{"agent": fields{"mode": "Disabled"}})
+	s.apply(manifest("alone", "1.5.9", func(spec map[string]any) { spec["crossplane"] = fields{"compositionRef": fields{"name": bare}} }))
+	s.apply(manifest("shortest", "1.5.9", nil))
+	s.waitReady("alone", "1.5.9")
+	s.waitReady("shortest", "1.5.9")
+	both := [2]contestant{s.contestant("alone"), s.contestant("shortest")}
+	for _, c := range []corpus{{"small", 500, 384}, {"large", records, 384}} {
+		for _, one := range both {
+			c.load(s, one.Client)
+		}
+		filtered{fmt.Sprint("no filter in ", c.count), c, func(int) any { return nil }}.measure(s, "Standard", both, 1001)
+	}
+}
+
 // TestMeasureSearchesGrow has ten times the records, with small vectors.
 func TestMeasureSearchesGrow(t *testing.T) {
 	if world.node == nil {
@@ -215,7 +245,8 @@ func (s *scene) compareSearches(name string, all []corpus, measure func(tuning s
 		}))
 		s.waitReady(name, "1.5.9")
 	}
-	apply(alone, "None", nil)
+	bare := s.copyComposition("chromas."+chroma.Group, name, fields{"agent": fields{"mode": "Disabled"}})
+	apply(alone, "None", fields{"crossplane": fields{"compositionRef": fields{"name": bare}}})
 	for _, collection := range all {
 		collection.load(s, s.contestant(alone).Client)
 	}
@@ -242,9 +273,13 @@ func (s *scene) contestant(name string) contestant {
 	address := read[corev1.Service](s, kindService, chroma.ServiceName(name)).Spec.ClusterIP
 	via := &http.Client{Transport: bearer{&http.Transport{DialContext: s.node.DialContext, MaxIdleConnsPerHost: 16}}}
 	uid := string(s.pod(name).UID)
+	processes := []int{s.processWith(uid, "/usr/local/bin/chroma").PID, 0}
+	if objects.AgentOf(s.pod(name)) != nil {
+		processes[1] = s.processWith(uid, "--folder=/data").PID
+	}
 	return contestant{
 		Client:    client.NewVia("http://"+net.JoinHostPort(address, strconv.Itoa(workload.Port)), via),
-		processes: []int{s.processWith(uid, "/usr/local/bin/chroma").PID, s.processWith(uid, "--folder=/data").PID},
+		processes: processes,
 	}
 }
 

@@ -3,7 +3,10 @@
 package e2e
 
 import (
+	"context"
 	"fmt"
+	"net"
+	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
@@ -13,13 +16,27 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
+	"github.com/function-chroma/function-chroma/test/e2e/cluster"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
-// TestStalledServerRecovers after an entry that Chroma cannot apply. Without spec.access, no proxy refuses the request.
+// pastProxy reaches the server as a program in its Pod does, so that no proxy refuses a harmful request.
+func (s *scene) pastProxy(name string) *client.Client {
+	pid := s.processWith(string(s.pod(name).UID), "watch").PID
+	dial := func(ctx context.Context, _, address string) (net.Conn, error) {
+		return cluster.DialBeside(ctx, pid, address)
+	}
+	return client.NewVia("http://127.0.0.1:8002", &http.Client{Transport: &http.Transport{DialContext: dial}})
+}
+
+// TestStalledServerRecovers after an entry that Chroma cannot apply.
 func TestStalledServerRecovers(t *testing.T) {
 	overlap(t)
 	s := newScene(t, 1)
+	if s.node == nil {
+		skip.CannotRunf(t, "the test enters the network of a Pod, which it does only on its own node")
+	}
 	s.apply(manifest("demo", "1.5.9", nil))
 	s.waitReady("demo", "1.5.9")
 	s.write("demo")
@@ -33,7 +50,7 @@ func TestStalledServerRecovers(t *testing.T) {
 		acknowledged = append(acknowledged, fmt.Sprintf("id-%d", i))
 	}
 	bad := client.Records{IDs: []string{"id-0"}, Metadatas: []map[string]any{{"chroma:document": 7}}}
-	t.Logf("the answer to the update: %v", server.Update(s.Context(), collection.ID, bad))
+	t.Logf("the answer to the update: %v", s.pastProxy("demo").Update(s.Context(), collection.ID, bad))
 
 	next := records
 	took := s.wait("a write to the next server", 5*time.Minute, func() (string, bool) {

@@ -55,7 +55,8 @@ func NewTransport(
 	next http.RoundTripper, useOf func(*http.Request) Use, hasDimension func(context.Context, string) bool,
 ) *Transport {
 	return &Transport{
-		next: next, useOf: useOf, hasDimension: hasDimension, memory: buffer.Budget{Most: mostBytes, Largest: largestBody},
+		next: next, useOf: useOf, hasDimension: hasDimension,
+		memory: buffer.Budget{Most: buffer.Scaled(mostBytes), Largest: largestBody},
 	}
 }
 

@@ -41,7 +41,9 @@ type Transport struct {
 
 // NewTransport for the requests that a function selects.
 func NewTransport(next http.RoundTripper, adds func(*http.Request) bool, maker Maker) *Transport {
-	return &Transport{next: next, adds: adds, maker: maker, memory: buffer.Budget{Most: mostBytes, Largest: largestBody}}
+	return &Transport{
+		next: next, adds: adds, maker: maker, memory: buffer.Budget{Most: buffer.Scaled(mostBytes), Largest: largestBody},
+	}
 }
 
 // RoundTrip implements http.RoundTripper.

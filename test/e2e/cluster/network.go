@@ -72,6 +72,11 @@ func (c *Cluster) DialContext(ctx context.Context, network, address string) (net
 	return inNetworkOf(c.init, func() (net.Conn, error) { return (&net.Dialer{}).DialContext(ctx, network, address) })
 }
 
+// DialBeside a process, in the network of its Pod.
+func DialBeside(ctx context.Context, pid int, address string) (net.Conn, error) {
+	return inNetworkOf(pid, func() (net.Conn, error) { return (&net.Dialer{}).DialContext(ctx, "tcp", address) })
+}
+
 // Listen on a free port of the node's loopback address, which the API server can reach.
 func (c *Cluster) Listen(ctx context.Context) (net.Listener, error) {
 	return inNetworkOf(c.init, func() (net.Listener, error) { return (&net.ListenConfig{}).Listen(ctx, "tcp", "127.0.0.1:0") })
