@@ -50,6 +50,8 @@ data:
     end
     -- Clients cannot reach a ready server behind a gateway without Pods.
     local cause = (server.status == "True" and gateway.type ~= nil) and gateway or server
+    -- During a fault, a ready server refuses all writes, and DataIntact says why.
+    if server.status == "True" and (status.volume or {}).fault ~= nil then cause = data end
     if status.phase == "Failed" or server.reason == "PodNotReady" then return because("Degraded", cause) end
     local waits = {Observing = true, PVCReplacing = true, VersionRecordPending = true, WaitingForChecks = true}
     if upgrade.status == "True" and not waits[upgrade.reason or ""] then return because("Degraded", upgrade) end

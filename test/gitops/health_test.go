@@ -88,6 +88,8 @@ func TestHealthOfScenarios(t *testing.T) {
 		"node-lost":  both(degraded, "NodeLost"),
 		"pvc-lost":   both(degraded, "PVCLost"),
 		"not-synced": both(degraded, "ReconcileError"),
+		"disk-full":  both(degraded, "WritesRefused"),
+		"write-lock": both(degraded, "ServerStalled"),
 
 		"claim-backed":         both(healthy, "PodReady"),
 		"claim-backed-blocked": both(degraded, "Downgrade"),
