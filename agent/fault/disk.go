@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"syscall"
+	"time"
 
 	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
@@ -17,7 +18,8 @@ const (
 	// A new server needs a share of the volume to start, within these bounds. The brake keeps more than that free.
 	startShare, leastForStart, mostForStart = 0.02, 1 << 20, 64 << 20
 	// probeSize is a few pages of the database.
-	probeSize = 64 << 10
+	probeSize    = 64 << 10
+	probeTimeout = 20 * time.Second
 )
 
 // A diskState says what the disk would do with a write.
@@ -72,7 +74,14 @@ func probe(folder string) diskState {
 	if space == diskFull {
 		return space
 	}
-	return max(space, stateAfter(writeProbe(folder)))
+	written := make(chan error, 1)
+	go func() { written <- writeProbe(folder) }()
+	select {
+	case err := <-written:
+		return max(space, stateAfter(err))
+	case <-time.After(probeTimeout): // All writes wait for the probe, so a disk that hangs must not keep it.
+		return diskFailing
+	}
 }
 
 // stateAfter a write. Other errors, like a lack of permissions or of file descriptors, say nothing about the disk.

@@ -83,7 +83,7 @@ func (s state) brokenBy(cause v1alpha1.Fault, o observation) state {
 	if s.needsNewServer() {
 		return s
 	}
-	return state{Phase: phaseBroken, Cause: cause, Since: o.now, DiskFailed: o.disk.cause() != "", Servers: o.servers}
+	return state{Phase: phaseBroken, Cause: cause, Since: o.now, DiskFailed: o.disk != diskUsable, Servers: o.servers}
 }
 
 // next state after an observation.
@@ -106,7 +106,7 @@ func (s state) next(o observation) state {
 }
 
 func (s state) towardsRestart(o observation) state {
-	s.DiskFailed = s.DiskFailed || o.disk.cause() != ""
+	s.DiskFailed = s.DiskFailed || o.disk != diskUsable
 	to, waited := s.Phase, o.now.Sub(s.Since)
 	switch {
 	case s.Phase == phaseBroken && s.restartHelps(o):

@@ -44,6 +44,7 @@ func TestPhases(t *testing.T) {
 			[]string{"5 broken QuotaExceeded", "10 asked QuotaExceeded", "130 terminated QuotaExceeded", "160 killed QuotaExceeded"},
 		},
 		"UnseenErrorWaitsForAge": {map[int]change{5: {failure: failed}, 70: {replaced: true}}, []string{"5 broken DiskError", "60 asked DiskError", "70  "}},
+		"WriteLargerThanDisk":    {map[int]change{5: {failure: full}, 70: {replaced: true}}, []string{"5 broken DiskFull", "60 asked DiskFull", "70  "}},
 		"FailingDiskKeepsServer": {map[int]change{5: {disk: diskFailing, failure: failed}}, []string{"5 broken DiskError"}},
 		"UnreadableDisk": {
 			map[int]change{5: {disk: diskUnreadable, failure: failed}, 70: {replaced: true}}, []string{"5 broken DiskError", "60 asked DiskError", "70  "},
@@ -104,6 +105,7 @@ func TestStuckLock(t *testing.T) {
 		"Idle":         {activity: locked, work: idle, want: want{15, lockStuckInServer}},
 		"Computes":     {activity: locked, work: busy, want: want{300, lockStuckInServer}},
 		"ReadsSlowly":  {activity: locked, work: func(s int) work { return work{bytesRead: uint64(s)} }, want: want{300, lockStuckInServer}},
+		"WaitsForSync": {activity: locked, work: func(int) work { return work{waitsForDisk: true} }, want: want{300, lockStuckInServer}},
 		"InDoubt":      {activity: locked, work: busy, inDoubt: true, want: want{15, lockStuckInServer}},
 		"OtherProcess": {activity: func(int) sqlite.Activity { return sqlite.Activity{Locked: true} }, work: idle, want: want{15, lockStuckElsewhere}},
 	} {

@@ -30,6 +30,8 @@ const (
 type work struct {
 	cpu       time.Duration
 	bytesRead uint64
+	// waitsForDisk says that a thread does so now, for example in a slow sync.
+	waitsForDisk bool
 }
 
 // workOf a process. It is zero if the process is not visible.
@@ -44,6 +46,11 @@ func workOf(id int) (done work) {
 	if used, err := process.IO(); err == nil {
 		done.bytesRead = used.ReadBytes
 	}
+	threads, _ := procfs.AllThreads(id) // The process can have ended.
+	done.waitsForDisk = slices.ContainsFunc(threads, func(thread procfs.Proc) bool {
+		stat, err := thread.Stat()
+		return err == nil && stat.State == "D"
+	})
 	return done
 }
 
@@ -62,9 +69,10 @@ func (w lockWatch) after(seen sqlite.Activity, done work, now time.Time) lockWat
 	if !seen.Locked || seen != w.seen {
 		return lockWatch{seen: seen, moved: now, worked: now, done: done}
 	}
+	since := now.Sub(w.worked)
+	computes := float64(done.cpu-w.done.cpu) > idleShare*float64(since)
 	// A short burst, like the answer to a search, does not count as work.
-	if since := now.Sub(w.worked); since >= stuckTime/3 &&
-		(done.bytesRead > w.done.bytesRead || float64(done.cpu-w.done.cpu) > idleShare*float64(since)) {
+	if since >= stuckTime/3 && (computes || done.waitsForDisk || done.bytesRead > w.done.bytesRead) {
 		w.worked, w.done = now, done
 	}
 	return w

@@ -71,6 +71,10 @@ func NewMonitor(options Options, unprepared v1alpha1.Fault) *Monitor {
 	return m
 }
 
+// MemoryBeside returns the Memory of a Pod, given another of its temporary files. A start of the Pod must remove it: after
+// a reboot, a new server can have the process ID of the broken one.
+func MemoryBeside(file string) string { return file + ".fault" }
+
 // Status at this moment.
 func (m *Monitor) Status() Status {
 	m.mutex.Lock()
@@ -110,7 +114,6 @@ func (m *Monitor) Failed(collection string, isWrite bool, body []byte) error {
 	switch kind {
 	case failureFull:
 		cause = v1alpha1.FaultDiskFull
-		disk = max(disk, diskFull) // SQLite has seen that, and may have freed a little by its rollback.
 	case failureIO:
 		cause = cmp.Or(cause, v1alpha1.FaultDiskError)
 	case failureToApply:
@@ -124,16 +127,16 @@ func (m *Monitor) Failed(collection string, isWrite bool, body []byte) error {
 	return Error{Cause: cause, Volume: m.options.Volume, Sent: true}
 }
 
-// Confirm a write whose transactions have ended, given the context from Admit. It returns an Error if a fault has
-// begun since then, because SQLite may have rolled the write back.
-func (m *Monitor) Confirm(admitted context.Context, collection string) error {
+// Confirm a write whose transactions have ended, given the context from Admit and the time of that call. It returns an
+// Error if a fault has begun since then, because SQLite may have rolled the write back.
+func (m *Monitor) Confirm(admitted context.Context, began time.Time, collection string) error {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
 	if admitted.Err() != nil {
 		return context.Cause(admitted) //nolint:wrapcheck // It is an Error.
 	}
 	// The server can apply the log after all, so the earlier failure was one of the disk.
-	if _, failed := m.unapplied[collection]; failed && collection != "" {
+	if at, failed := m.unapplied[collection]; failed && collection != "" && began.After(at) {
 		m.enter(m.state.brokenBy(v1alpha1.FaultDiskError, observation{now: time.Now(), servers: m.options.Servers()}))
 	}
 	return nil
@@ -201,7 +204,8 @@ func (m *Monitor) enter(next state) {
 		// This file can be on the same full disk. Without it, the write lock still shows an open transaction.
 		_ = os.WriteFile(m.options.Memory, text, 0o600)
 	}
-	if signal, sends := map[phase]syscall.Signal{phaseTerminated: syscall.SIGTERM, phaseKilled: syscall.SIGKILL}[next.Phase]; sends {
+	signals := map[phase]syscall.Signal{phaseTerminated: syscall.SIGTERM, phaseKilled: syscall.SIGKILL}
+	if signal, sends := signals[next.Phase]; sends {
 		for _, process := range next.Servers {
 			if err := syscall.Kill(process, signal); err != nil {
 				m.options.Log(fmt.Errorf("cannot end the server: %w", err))

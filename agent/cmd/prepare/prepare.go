@@ -18,6 +18,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/erase"
+	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
 	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 	"github.com/function-chroma/function-chroma/agent/volume/loss"
 	"github.com/function-chroma/function-chroma/agent/volume/prepare"
@@ -52,33 +53,44 @@ func (p Prepare) Run(ctx context.Context, out io.Writer) error {
 	if (errors.Is(err, syscall.ENOSPC) || sqlite.IsFull(err)) && fault.OfDisk(p.Folder) == "" {
 		status, err = p.prepare(ctx, out) // Another program had filled the disk for a moment.
 	}
-	var unstored *v1alpha1.VolumeStatus
-	if err != nil {
-		status, unstored = p.failed(err), &status
+	hasFailed := err != nil
+	if hasFailed {
+		status = p.failed(err)
 	}
-	if last.LeftWAL && status.State != v1alpha1.VolumeRefused { // Backups need it, even if the check has failed.
+	// Backups need WAL mode, even if the check has failed. A copy of the folder can be on NFS, where it does not work.
+	if disk, _ := filesystem.Read(p.Folder); last.LeftWAL && disk.Local && status.State != v1alpha1.VolumeRefused {
 		_ = sqlite.SwitchJournal(ctx, p.Folder, true) // The status has the cause of a failure.
 	}
 	if status.Needs == nil && status.State == v1alpha1.VolumeNotChecked {
 		status.Needs = prepare.NeedsWithoutCheck(p.Folder)
 	}
 	status.Unwritable = volume.WhyUnwritable(p.Folder)
-	if unstored != nil && status.State == v1alpha1.VolumeNotChecked && status.Unwritable == "" {
+	if hasFailed && status.State == v1alpha1.VolumeNotChecked && status.Unwritable == "" {
 		status.Fault = fault.OfDisk(p.Folder)
 	}
 	if status.State != v1alpha1.VolumeRefused {
 		status.Receipt = p.beginReceipt(ctx, status, out)
 	}
-	message, _ := keeper.Changed(p.Folder)
-	if err := errors.Join(p.Begin(message), p.KeepUnstored(unstored)); err != nil {
-		fmt.Fprintln(out, err)
-	}
 	if p.InPod() {
-		if err := loss.Memory(p.Relayed).Begin(p.Folder); err != nil {
-			fmt.Fprintf(out, "cannot watch for a loss of the database: %v\n", err)
-		}
+		p.beginMemories(status, hasFailed, out)
 	}
 	return p.report(out, status)
+}
+
+// beginMemories resets the temporary files of the Pod, which outlast a reboot of the Node.
+func (p Prepare) beginMemories(status v1alpha1.VolumeStatus, hasFailed bool, out io.Writer) {
+	var unstored *v1alpha1.VolumeStatus
+	if hasFailed {
+		unstored = &status
+	}
+	message, _ := keeper.Changed(p.Folder)
+	err := errors.Join(p.Begin(message), p.KeepUnstored(unstored), os.RemoveAll(fault.MemoryBeside(p.Relayed)))
+	if err != nil {
+		fmt.Fprintln(out, err)
+	}
+	if err := loss.Memory(p.Relayed).Begin(p.Folder); err != nil {
+		fmt.Fprintf(out, "cannot watch for a loss of the database: %v\n", err)
+	}
 }
 
 // beginReceipt returns the receipt of this start. Empty: the volume cannot store one.

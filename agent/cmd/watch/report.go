@@ -82,7 +82,9 @@ func (s *sidecar) serveStatus(ctx context.Context, log func(error)) {
 			continue
 		}
 		_ = connection.SetDeadline(time.Now().Add(statusTimeout))
-		_ = json.NewEncoder(connection).Encode(s.current()) // Report asks again.
+		if err := json.NewEncoder(connection).Encode(s.current()); err != nil {
+			log(fmt.Errorf("cannot pass on the status of the volume: %w", err))
+		}
 		_ = connection.Close()
 	}
 }

@@ -2,6 +2,7 @@ package watch
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -14,6 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/node"
 	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/internal/retry"
 )
 
 // exitPollInterval is how often watch looks for the sockets of a server that is stopping.
@@ -60,19 +62,23 @@ func (s *sidecar) syncIndexes(ctx context.Context, log func(error)) {
 	}
 }
 
-// leaveWAL tries until the kubelet kills the container. The function sees that the Pod has used its whole grace period,
-// and so knows that the database is still in WAL mode.
-func (s *sidecar) leaveWAL(ctx context.Context, log func(error)) {
+// stop after the server. An error or a kill tells the function that the database is still in WAL mode, so the agent
+// tries to end that mode for longer than the usual grace period.
+func (s *sidecar) stop(ctx context.Context, log func(error)) error {
+	if !s.outliveServer() {
+		return errors.New("timed out waiting for the server to stop")
+	}
+	s.syncIndexes(ctx, log)
 	if s.witness.SeesLoss() {
-		return
+		return nil
 	}
 	logOnce := sync.Once{}
-	_ = wait.PollUntilContextTimeout(ctx, exitPollInterval, stopTimeout, true, func(ctx context.Context) (bool, error) {
+	return retry.Policy{Timeout: stopTimeout, Pause: exitPollInterval}.Do(ctx, func() (bool, error) {
 		err := s.locked(func() error { return keeper.LeaveWAL(ctx, s.Folder) })
-		if err != nil && !sqlite.IsBusy(err) {
+		if err != nil && !sqlite.IsBusy(err) { // The agent's own connections need a moment to close.
 			logOnce.Do(func() { log(fmt.Errorf("cannot end SQLite's WAL mode yet: %w", err)) })
 		}
-		return err == nil, nil
+		return true, err
 	})
 }
 

@@ -96,19 +96,18 @@ func newSidecar(flags Watch, server *url.URL, log func(error)) *sidecar {
 	}
 	if flags.InPod() { // Elsewhere, the files can be from the agent of another volume.
 		s.witness = loss.NewWitness(flags.Folder, loss.Memory(flags.Relayed))
-		s.unprepared, options.Memory = flags.Unstored(), flags.Relayed+".fault"
+		s.unprepared, options.Memory = flags.Unstored(), fault.MemoryBeside(flags.Relayed)
 	}
 	s.faults = fault.NewMonitor(options, ptr.Deref(s.unprepared, v1alpha1.VolumeStatus{}).Fault)
 	s.commits = proxy.NewCommits(s.Folder, s.faults)
 	return s
 }
 
-func (s *sidecar) run(ctx context.Context, out io.Writer, log func(error)) error {
+func (s *sidecar) run(ctx context.Context, out io.Writer, log func(error)) (err error) {
 	defer volume.Occupy(s.Folder)()
 	defer func() {
-		if ctx.Err() != nil && s.InPod() && s.outliveServer() {
-			s.syncIndexes(context.WithoutCancel(ctx), log)
-			s.leaveWAL(context.WithoutCancel(ctx), log)
+		if ctx.Err() != nil && s.InPod() {
+			err = errors.Join(err, s.stop(context.WithoutCancel(ctx), log))
 		}
 	}()
 	if s.InPod() {

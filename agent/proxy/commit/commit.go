@@ -71,6 +71,7 @@ func (t *Transport) RoundTrip(request *http.Request) (*http.Response, error) {
 }
 
 func (t *Transport) write(request *http.Request, collection string) (*http.Response, error) {
+	began := time.Now()
 	admitted, err := t.monitor.Admit()
 	if err != nil {
 		if request.Body != nil { // A client reads no answer before it has sent its request.
@@ -99,7 +100,7 @@ func (t *Transport) write(request *http.Request, collection string) (*http.Respo
 		response, err = t.next.RoundTrip(gated)
 	}
 	if err == nil {
-		if err = t.judge(admitted, collection, response); err == nil {
+		if err = t.judge(admitted, began, collection, response); err == nil {
 			response.Body = closeThen{response.Body, func() { detach(); cancel(nil) }}
 			return response, nil
 		}
@@ -129,7 +130,7 @@ func (t *Transport) awaitTurn(ctx context.Context) error {
 // judge the answer to a write. With an error, the client must not get it.
 //
 //nolint:wrapcheck // The errors of the monitor are the answer.
-func (t *Transport) judge(admitted context.Context, collection string, response *http.Response) error {
+func (t *Transport) judge(admitted context.Context, began time.Time, collection string, response *http.Response) error {
 	switch {
 	case response.StatusCode == http.StatusInternalServerError:
 		return t.monitor.Failed(collection, true, buffer.PeekError(response))
@@ -139,7 +140,7 @@ func (t *Transport) judge(admitted context.Context, collection string, response 
 	if err := t.awaitEnd(admitted); err != nil {
 		return err
 	}
-	return t.monitor.Confirm(admitted, collection)
+	return t.monitor.Confirm(admitted, began, collection)
 }
 
 // awaitEnd of the transaction that has the write lock now. If it never ends, the monitor ends the context.

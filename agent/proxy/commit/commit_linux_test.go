@@ -101,6 +101,10 @@ func TestWriteIsConfirmed(t *testing.T) {
 			[]write{{collection: "a", steps: "unapplied"}, {at: 1, collection: "b", steps: "2s"}, {at: 2, collection: "c", steps: "2s"}},
 			[]string{"0 500", "3 200", "5 200"},
 		},
+		"AppliedBeforeFailure": {
+			[]write{{collection: "a", steps: "2s"}, {at: 1, collection: "a", steps: "unapplied"}, {at: 3, collection: "b"}},
+			[]string{"2 200", "1 500", "3 200"},
+		},
 		"AppliedAfterAll": {
 			[]write{{collection: "a", steps: "unapplied"}, {at: 1, collection: "a"}, {at: 2, collection: "b"}},
 			[]string{"0 500", "1 200", "2 DiskError " + refused},

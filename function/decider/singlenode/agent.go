@@ -89,6 +89,9 @@ func (a assessment) planAgent(next versioning.Candidate) (agentPlan, chroma.Retr
 	switch {
 	case without != "":
 		return agentPlan{}, a.agentFailed(agent.Image, without)
+	case refusals == 1 && a.chroma.Spec.Access != nil: // This Pod gets further tries, so one refusal costs no limits.
+		agent.Resources = agent.ProxyResources
+		return agent, chroma.Retry{}
 	case refusals > 0: // A policy can refuse only the larger agent.
 		return agent, chroma.Retry{}
 	}

@@ -79,6 +79,9 @@ func (p *serverPod) proxyState(now time.Time) proxyState {
 	// while the server migrates its data.
 	case ptr.Deref(server.Started, false), server.RestartCount > 0, ranLong:
 		return proxyKeptWaiting
+	// A Pod without the agent is too high a price for one failed pull or start.
+	case !backsOff && now.Sub(since.Time) <= pullTimeout:
+		return proxyRestarting
 	}
 	return proxyNeverServed
 }
