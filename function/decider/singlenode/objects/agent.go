@@ -92,7 +92,7 @@ func withWatch(
 	return pod
 }
 
-// WithReport adds the container Report to a Pod with the agent. It gets the status from Watch, over a socket in /tmp.
+// WithReport adds the container Report to a Pod with the agent. It gets the status from Watch.
 func WithReport(
 	pod *applycorev1.PodApplyConfiguration,
 	needs corev1.ResourceRequirements,
