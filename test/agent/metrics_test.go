@@ -90,6 +90,13 @@ chroma_records 500
 # HELP chroma_request_duration_seconds Duration of the requests of clients, by operation and HTTP status.
 # TYPE chroma_request_duration_seconds histogram
 chroma_request_duration_seconds_count{operation="list_collections",status="401"} 1
+# HELP chroma_server_fault Whether the agent refuses all writes for this cause.
+# TYPE chroma_server_fault gauge
+chroma_server_fault{cause="DiskError"} 0
+chroma_server_fault{cause="DiskFull"} 0
+chroma_server_fault{cause="NoAnswer"} 0
+chroma_server_fault{cause="QuotaExceeded"} 0
+chroma_server_fault{cause="WriteLock"} 0
 # HELP chroma_volume_free_bytes Free space of the volume.
 # TYPE chroma_volume_free_bytes gauge
 chroma_volume_free_bytes N

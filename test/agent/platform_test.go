@@ -109,6 +109,7 @@ func TestPodWithOnlyIPv6(t *testing.T) {
 		t.Fatal(err)
 	}
 	watch := agent(t, "watch", "--folder="+folder, "--server=http://127.0.0.1:"+hidden, "--tokens="+secrets, "--password="+file)
+	watch.Args = slices.DeleteFunc(watch.Args, func(flag string) bool { return strings.HasPrefix(flag, "--proxy=") }) // A Pod has the default.
 	if err := watch.Start(); err != nil {
 		t.Fatal(err)
 	}
