@@ -35,11 +35,13 @@ func (e Error) Error() string {
 	var cause, end string
 	switch e.Cause {
 	case v1alpha1.FaultDiskFull:
-		cause, end = "The disk of the volume "+e.Volume+" is full.", "when it has room"
+		cause, end = "The disk of the volume "+e.Volume+" is full.", "when it has room, with a restart if necessary"
 	case v1alpha1.FaultQuotaExceeded:
-		cause, end = "The volume "+e.Volume+" has reached a quota of its file system.", "when it has room"
+		cause = "The volume " + e.Volume + " has reached a quota of its file system."
+		end = "with a restart, when it has room"
 	case v1alpha1.FaultDiskError:
-		cause, end = "The server has failed to write to the volume "+e.Volume+".", "when the disk works again"
+		cause = "The server has failed to write to the volume " + e.Volume + "."
+		end = "with a restart, when the disk works again"
 	case v1alpha1.FaultWriteLock:
 		cause, end = "A transaction keeps the write lock of the database on "+e.Volume+".", "when it has ended"
 	case v1alpha1.FaultNoAnswer:

@@ -142,6 +142,7 @@ func (p *troubled) wantStored(j *journal) {
 
 // TestFailingDiskLosesNoWrite reads TWIN_SEED and TWIN_EVENTS. The three file systems and the two products share the events.
 func TestFailingDiskLosesNoWrite(t *testing.T) {
+	t.Parallel()
 	skip.Below(t, level.Merge)
 	server.Require(t, version)
 	seed, count := number(t, "TWIN_SEED", "1"), int(number(t, "TWIN_EVENTS", map[bool]string{false: "6", true: "100"}[level.Includes(level.All)]))

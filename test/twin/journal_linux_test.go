@@ -123,14 +123,7 @@ func (j *journal) note(ids []string, before, after revision, err error) bool {
 	if j.streak.Add(1); err != nil {
 		j.streak.Store(0)
 		possible = append(possible, before)
-		failure := "no connection"
-		if answer, answered := errors.AsType[*client.Error](err); answered {
-			failure = fmt.Sprintf("%d %.16s", answer.Status, answer.Message)
-			if answer.Status == http.StatusInternalServerError {
-				failure = fmt.Sprintf("%d %.130s", answer.Status, answer.Message)
-			}
-		}
-		if j.failures[failure]++; errors.Is(err, context.DeadlineExceeded) {
+		if j.failures[kindOf(err)]++; errors.Is(err, context.DeadlineExceeded) {
 			j.t.Errorf("a write hangs: %v", err)
 		}
 		if strings.Contains(strings.ToLower(err.Error()), "nothing was written") {
@@ -141,6 +134,18 @@ func (j *journal) note(ids []string, before, after revision, err error) bool {
 		j.possible[id] = possible
 	}
 	return err == nil
+}
+
+// kindOf a failure, for the log.
+func kindOf(err error) string {
+	switch answer, answered := errors.AsType[*client.Error](err); {
+	case !answered:
+		return "no connection"
+	case answer.Status == http.StatusInternalServerError:
+		return fmt.Sprintf("%d %.90s", answer.Status, answer.Message)
+	default:
+		return fmt.Sprintf("%d %.16s", answer.Status, answer.Message)
+	}
 }
 
 // lost returns the writes that the server does not have, and those that it has although it has refused them.

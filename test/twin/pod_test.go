@@ -66,6 +66,7 @@ type kubelet struct {
 	spec             corev1.PodSpec
 	program, version string
 	folder           string
+	server           server.Program
 	// hidden is the address of the server, and address that of the Pod.
 	hidden, address string
 	// more flags for watch.
@@ -114,7 +115,7 @@ func (k *kubelet) note(change func()) {
 
 // start the first Pod. The last one ends with the test.
 func (k *kubelet) start() {
-	k.processes = map[string]int{}
+	k.processes, k.server = map[string]int{}, server.Require(k.T, k.version)
 	k.replace()
 	k.Cleanup(func() {
 		k.replacing.Lock()
@@ -149,7 +150,7 @@ func (k *kubelet) replace() {
 				if container.Name == objects.Container {
 					k.runServer(ctx, container)
 				} else if status := k.runAgent(ctx, container, tmp); status.Restart && ctx.Err() == nil {
-					go k.replace()
+					go k.replace() //nolint:contextcheck // The next Pod outlives this one.
 					<-ctx.Done()
 				}
 			}
@@ -197,7 +198,7 @@ func (k *kubelet) runServer(ctx context.Context, container corev1.Container) {
 	for _, variable := range container.Env {
 		environment = append(environment, variable.Name+"="+variable.Value)
 	}
-	running, err := server.Run(ctx, server.Require(k.T, k.version), server.Options{
+	running, err := server.Run(ctx, k.server, server.Options{
 		Volume: k.folder, Port: port, Arguments: container.Args, Environment: append(environment, "CHROMA_PORT="+text),
 	})
 	if err != nil {

@@ -76,7 +76,7 @@ func TestTwin(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			alone, hasRun := twins[with.version]
 			if !hasRun {
-				t.Skip("the server alone has not run")
+				skip.CannotRunf(t, "the server alone has not run")
 			}
 			s, plan := start(t, agent, with), plan
 			if with.gateway {

@@ -10,6 +10,7 @@ package commit
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"math"
@@ -47,14 +48,18 @@ type Transport struct {
 }
 
 // NewTransport for the server whose database is in a folder. A write that it refuses fails with a fault.Error.
-func NewTransport(next http.RoundTripper, useOf func(*http.Request) Use, folder string, monitor *fault.Monitor) *Transport {
-	return &Transport{next: next, useOf: useOf, folder: folder, monitor: monitor, running: semaphore.NewWeighted(everyPlace)}
+func NewTransport(
+	next http.RoundTripper, useOf func(*http.Request) Use, folder string, monitor *fault.Monitor,
+) *Transport {
+	return &Transport{
+		next: next, useOf: useOf, folder: folder, monitor: monitor, running: semaphore.NewWeighted(everyPlace),
+	}
 }
 
 // Refusal returns the error that a write would get now, or nil.
 func (t *Transport) Refusal() error {
 	_, err := t.monitor.Admit()
-	return err //nolint:wrapcheck // It is the answer.
+	return err
 }
 
 // RoundTrip implements http.RoundTripper.
@@ -70,6 +75,9 @@ func (t *Transport) RoundTrip(request *http.Request) (*http.Response, error) {
 	return response, err //nolint:wrapcheck // The caller looks at it.
 }
 
+// write until the client leaves or a fault begins.
+//
+//nolint:contextcheck // The context of the monitor is a second signal beside that of the request.
 func (t *Transport) write(request *http.Request, collection string) (*http.Response, error) {
 	began := time.Now()
 	admitted, err := t.monitor.Admit()
@@ -78,7 +86,7 @@ func (t *Transport) write(request *http.Request, collection string) (*http.Respo
 			_, _ = io.Copy(io.Discard, request.Body)
 			_ = request.Body.Close()
 		}
-		return nil, err //nolint:wrapcheck // It is the answer.
+		return nil, err
 	}
 	// Once the server has the whole request, the proxy must hear its result, even if the client leaves.
 	ctx, cancel := context.WithCancelCause(context.WithoutCancel(request.Context()))
@@ -105,8 +113,8 @@ func (t *Transport) write(request *http.Request, collection string) (*http.Respo
 			return response, nil
 		}
 		_ = response.Body.Close()
-	} else if refusal, isFault := context.Cause(admitted).(fault.Error); isFault { //nolint:errorlint // It is not wrapped.
-		refusal.Sent = sent.Load()
+	} else if refusal, isFault := errors.AsType[fault.Error](context.Cause(admitted)); isFault {
+		refusal.Sent = sent.Load() // The monitor does not know how far each write has got.
 		err = refusal
 	}
 	detach()
@@ -128,8 +136,6 @@ func (t *Transport) awaitTurn(ctx context.Context) error {
 }
 
 // judge the answer to a write. With an error, the client must not get it.
-//
-//nolint:wrapcheck // The errors of the monitor are the answer.
 func (t *Transport) judge(admitted context.Context, began time.Time, collection string, response *http.Response) error {
 	switch {
 	case response.StatusCode == http.StatusInternalServerError:

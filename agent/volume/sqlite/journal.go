@@ -15,7 +15,7 @@ func SwitchJournal(ctx context.Context, folder string, toWAL bool) (err error) {
 	defer func() { err = errors.Join(err, db.Close()) }()
 	withoutWAL, err := db.SetJournal(ctx, toWAL)
 	if err == nil && withoutWAL == toWAL {
-		return errors.New("SQLite has kept its journal mode") //nolint:staticcheck // SQLite is a name.
+		return errors.New("SQLite has kept its journal mode")
 	}
 	return err
 }

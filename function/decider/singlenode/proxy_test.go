@@ -17,7 +17,9 @@ func proxyContainer() corev1.Container {
 }
 
 func TestProxyThatDoesNotServe(t *testing.T) {
-	ago := func(seconds int) metav1.Time { return metav1.NewTime(born().Add(-time.Duration(seconds) * time.Second)) }
+	ago := func(seconds int) metav1.Time {
+		return metav1.NewTime(born().Add(-time.Duration(seconds) * time.Second))
+	}
 	runs := func(seconds int, started bool) corev1.ContainerStatus {
 		running := &corev1.ContainerStateRunning{StartedAt: ago(seconds)}
 		return corev1.ContainerStatus{State: corev1.ContainerState{Running: running}, Started: &started, Ready: started}
