@@ -71,8 +71,8 @@ func NewMonitor(options Options, unprepared v1alpha1.Fault) *Monitor {
 	return m
 }
 
-// MemoryBeside returns the Memory of a Pod, given another of its temporary files. A start of the Pod must remove it: after
-// a reboot, a new server can have the process ID of the broken one.
+// MemoryBeside returns the Memory of a Pod, given another of its temporary files. A start of the Pod must remove it:
+// after a reboot, a new server can have the process ID of the broken one.
 func MemoryBeside(file string) string { return file + ".fault" }
 
 // Status at this moment.
