@@ -67,8 +67,8 @@ func TestManyConnections(t *testing.T) {
 					defer other.Close()
 					others.Add(1)
 					go func() { io.Copy(io.Discard, other); others.Add(-1) }()
+					synctest.Wait() // Otherwise a connection that is closing can still count.
 				}
-				synctest.Wait()
 				client := listener.dial(add + "X-Chroma-Token: " + reader + "\r\n\r\n")
 				defer client.Close()
 				response, err := http.ReadResponse(bufio.NewReader(client), nil)
