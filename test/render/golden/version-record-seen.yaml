@@ -126,15 +126,13 @@ spec:
   - args:
     - run
     - /config.yaml
+    env:
+    - name: CHROMA_LISTEN_ADDRESS
+      value: 127.0.0.1
+    - name: CHROMA_PORT
+      value: "8002"
     image: docker.io/chromadb/chroma:1.5.9
     imagePullPolicy: IfNotPresent
-    livenessProbe:
-      failureThreshold: 6
-      httpGet:
-        path: /api/v2/heartbeat
-        port: http
-      periodSeconds: 10
-      timeoutSeconds: 5
     name: chroma
     ports:
     - containerPort: 8000
@@ -160,7 +158,7 @@ spec:
         - ALL
       readOnlyRootFilesystem: true
     startupProbe:
-      failureThreshold: 600
+      failureThreshold: 2147483647
       httpGet:
         path: /api/v2/heartbeat
         port: http
@@ -178,6 +176,7 @@ spec:
   - args:
     - watch
     - --folder=/data
+    - --server=http://127.0.0.1:8002
     command:
     - /agent
     env:
@@ -197,8 +196,8 @@ spec:
       protocol: TCP
     resources:
       limits:
-        cpu: 100m
-        memory: 64Mi
+        cpu: "1"
+        memory: 256Mi
       requests:
         cpu: 100m
         memory: 64Mi
@@ -208,9 +207,37 @@ spec:
         drop:
         - ALL
       readOnlyRootFilesystem: true
+    startupProbe:
+      failureThreshold: 2147483647
+      periodSeconds: 1
+      tcpSocket:
+        port: 8000
+      timeoutSeconds: 5
     volumeMounts:
     - mountPath: /data
       name: data
+    - mountPath: /tmp
+      name: tmp
+  - args:
+    - report
+    command:
+    - /agent
+    image: ghcr.io/function-chroma/function-chroma:v0.1.0
+    name: report
+    resources:
+      limits:
+        cpu: 50m
+        memory: 32Mi
+      requests:
+        cpu: 50m
+        memory: 32Mi
+    securityContext:
+      allowPrivilegeEscalation: false
+      capabilities:
+        drop:
+        - ALL
+      readOnlyRootFilesystem: true
+    volumeMounts:
     - mountPath: /tmp
       name: tmp
   enableServiceLinks: false
