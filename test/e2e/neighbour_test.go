@@ -59,7 +59,7 @@ func TestNeighbourFillsDisk(t *testing.T) {
 	free := s.start("sh", "-c", `while :; do cat /dev/zero >>"$0/neighbour" 2>/dev/null; sleep 0.1; done`, folder)
 	writeUntil("a refusal", "is full")
 	s.waitCondition("demo", string(finding.DataIntact), "False", string(finding.WritesRefused))
-	s.says(s.shown(unhealthy, "status", "demo"), "The disk is full")
+	s.says(s.shown(fine, "status", "demo"), "Failed", "The disk is full") // The server still answers reads.
 	s.says(s.shown(unhealthy, "check", "demo"), "The disk is full")
 	free()
 	s.inside("", "rm", folder+"/neighbour")
