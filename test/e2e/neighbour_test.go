@@ -4,13 +4,14 @@ package e2e
 
 import (
 	"fmt"
+	"os/exec"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
-	"golang.org/x/sys/unix"
 
 	"github.com/function-chroma/function-chroma/function/decider/singlenode/objects"
 	"github.com/function-chroma/function-chroma/internal/finding"
@@ -66,17 +67,21 @@ func TestNeighbourFillsDisk(t *testing.T) {
 	writeUntil("a write after the disk has room", success)
 
 	broken := s.pod("demo").UID
-	limit := func(bytes uint64) {
+	// Root can lack the capability to change the limits of another user.
+	user := s.ownerOfProcess(s.processWith(string(broken), "run"))
+	limit := func(bytes string) {
 		for _, argument := range []string{"run", objects.Watch} {
 			for _, process := range s.processesWith(string(broken), argument) {
-				s.must(unix.Prlimit(process.PID, unix.RLIMIT_FSIZE, &unix.Rlimit{Cur: bytes, Max: unix.RLIM_INFINITY}, nil))
+				command := exec.CommandContext(t.Context(), "prlimit", fmt.Sprint("--pid=", process.PID), "--fsize="+bytes+":")
+				command.SysProcAttr = &syscall.SysProcAttr{Credential: user}
+				s.must(command.Run())
 			}
 		}
 	}
-	limit(0)
+	limit("0")
 	writeUntil("a refusal after an error", "has failed to write")
 	time.Sleep(time.Second)
-	limit(unix.RLIM_INFINITY)
+	limit("unlimited")
 	writeUntil("a write after the restart", success)
 	if s.pod("demo").UID == broken {
 		t.Error("want a new Pod")
