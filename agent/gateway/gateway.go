@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"net/http"
 	"net/url"
+	"sync/atomic"
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/proxy"
@@ -73,14 +74,15 @@ func New(ctx context.Context, options Options) *Gateway {
 			transport.TLSClientConfig, transport.TLSHandshakeTimeout = trusted, longestProbe
 		}
 	}
-	server := newPresence(heartbeatOf(options.Server, probes), requests.CloseIdleConnections, options.Log)
+	hasProxy := &atomic.Bool{}
+	server := newPresence(heartbeatOf(options.Server, noticingProxy{probes, hasProxy}), requests.CloseIdleConnections, options.Log)
 	go server.watch(ctx)
 	transport, kind := http.RoundTripper(requests), harm.SingleNode
 	if options.Distributed {
 		kind = harm.Distributed
 	}
 	if options.Tokens == nil { // The server can then run without the proxy, which would notice its end.
-		transport = proxy.NoticingEnds(transport)
+		transport = unlessProxied{plain: requests, noticing: proxy.NoticingEnds(requests), hasProxy: hasProxy}
 	}
 	h := &holder{
 		transport: transport, server: server, timeout: options.HoldTimeout, distributed: options.Distributed,

@@ -31,6 +31,9 @@ const (
 	HeaderEnded = "X-Chroma-Ended"
 )
 
+// HeaderProxy is in the heartbeat of a proxy without tokens. A gateway then knows that the proxy notices a crash.
+const HeaderProxy = "X-Chroma-Proxy"
+
 // A backend has what differs between a single node and a frontend of distributed Chroma.
 type backend struct {
 	kind      harm.Server
@@ -104,6 +107,9 @@ func (p handler) serve(response http.ResponseWriter, request *http.Request, clie
 		p.serveOwnDatabase(response, request, client.Scope, called)
 	case permission == allowedIfExisting:
 		p.serveExisting(response, request, http.StatusForbidden, readOnly(client))
+	case called.name == "heartbeat" && p.tokens == nil:
+		response.Header().Set(HeaderProxy, "true")
+		p.forward.ServeHTTP(response, request)
 	case called.name == "create_collection":
 		p.serveCreation(response, request)
 	case called.name == "get_user_identity" && client.Limited():
