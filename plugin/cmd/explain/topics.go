@@ -54,7 +54,7 @@ func explainCode(code string) []explanation {
 				"Or the server has stalled, or the client sends too many requests at once.", "#clients-get-503-or-502",
 		},
 		"507": {
-			"The write is not stored, because the disk is full, a quota of the file system is used up, or the disk has returned an error. " +
+			"The write has failed, because the disk is full, a quota of the file system is used up, or the disk has returned an error. " +
 				"Writes return by themselves when the disk takes them again.", "#clients-get-507",
 		},
 	}[code]
