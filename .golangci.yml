@@ -42,11 +42,18 @@ linters:
       # No program imports another, except that the plugin runs the function. ARCHITECTURE.md has the picture.
       rules:
         shared:
-          files: ['${base-path}/apis/**', '${base-path}/internal/**', '${base-path}/package/**', '!$test']
+          files:
+          - '${base-path}/{apis,internal,package}/**'
+          - '!${base-path}/internal/simulator/**'
+          - '!$test'
           deny:
           - &agent {pkg: github.com/function-chroma/function-chroma/agent, desc: Move what you need to internal.}
           - &function {pkg: github.com/function-chroma/function-chroma/function, desc: Move what you need to internal.}
           - &plugin {pkg: github.com/function-chroma/function-chroma/plugin, desc: Move what you need to internal.}
+        # The simulator runs the function, for the plugin's previews and for the function's tests.
+        simulator:
+          files: ['${base-path}/internal/simulator/**', '!$test']
+          deny: [*agent, *plugin]
         agent:
           files: ['${base-path}/agent/**', '!$test']
           deny: [*function, *plugin]
@@ -211,7 +218,7 @@ linters:
     - {linters: [lll], path: '^plugin/manifest/pipeline/[^/]+$'}
     - {linters: [lll], path: '^plugin/preview/trace/[^/]+$'}
     - {linters: [lll], path: '^plugin/lint/valdlint/[^/]+$'}
-    - {linters: [lll], path: '^plugin/simulator/store/[^/]+$'}
+    - {linters: [lll], path: '^internal/simulator/store/[^/]+$'}
     - {linters: [lll], path: '^test/(chartparity|demo|history|releases|trial)/[^/]+$'}
     - {linters: [lll], path: '^test/chartparity/comparison/[^/]+$'}
     - {linters: [lll], path: '^test/e2e/(cluster|component|images|vald)/[^/]+$'}
@@ -234,11 +241,11 @@ linters:
     - path: ^agent/cmd/prepare/inspect\.go$
       linters: [musttag]
     # These packages imitate the API server's messages. The simulator needs a seeded random generator.
-    - path: ^plugin/simulator/|^test/support/(fakeapi|fixture)/
+    - path: ^internal/simulator/|^test/support/(fakeapi|fixture)/
       text: error strings should not
-    - path: ^plugin/simulator/
+    - path: ^internal/simulator/
       linters: [gosec, wrapcheck]
-    - path: ^plugin/simulator/
+    - path: ^internal/simulator/
       text: G404
     # The fixture serves data that it read from JSON, and finds golden files by test name.
     - path: ^test/(demo|support/fakeapi|support/fixture)/

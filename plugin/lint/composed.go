@@ -18,8 +18,8 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/feature/gateway"
 	"github.com/function-chroma/function-chroma/function/shared/admission"
+	"github.com/function-chroma/function-chroma/internal/simulator/store"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
-	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
 // refusedInComposed are values that the API server accepts in a composite, but refuses in an object that it composes. The

@@ -18,9 +18,9 @@ import (
 	"github.com/function-chroma/function-chroma/function/shared/admission"
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/internal/simulator/store"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
 	"github.com/function-chroma/function-chroma/plugin/render"
-	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
 // neighbours finds the conflicts of a composite with the other objects of its namespace, without a simulation of them all. A conflict

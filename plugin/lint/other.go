@@ -16,9 +16,9 @@ import (
 
 	"github.com/function-chroma/function-chroma/function/shared/admission"
 	"github.com/function-chroma/function-chroma/internal/quantity"
+	"github.com/function-chroma/function-chroma/internal/simulator/store"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
 	"github.com/function-chroma/function-chroma/plugin/render"
-	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
 // problemsOfOther objects. Those of Kubernetes' own kinds are also checked against their schemas.

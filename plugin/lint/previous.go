@@ -9,9 +9,9 @@ import (
 	"github.com/function-chroma/function-chroma/apis/definition"
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/internal/simulator/store"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
 	"github.com/function-chroma/function-chroma/plugin/render"
-	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
 // refusedChange compares a Chroma with its manifest in --previous.

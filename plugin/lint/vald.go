@@ -9,10 +9,10 @@ import (
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/decider/vald/values"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/internal/simulator/store"
 	"github.com/function-chroma/function-chroma/plugin/lint/valdlint"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
 	"github.com/function-chroma/function-chroma/plugin/render"
-	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
 // unusableValdValues judges the ValdReleases of an object. Its clusters share most values, so each problem appears once.

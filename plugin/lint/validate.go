@@ -14,9 +14,9 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/apis/definition"
 	"github.com/function-chroma/function-chroma/apis/definition/validation"
+	"github.com/function-chroma/function-chroma/internal/simulator/store"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
 	"github.com/function-chroma/function-chroma/plugin/render"
-	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
 // maxObjectBytes is the largest request that etcd accepts by default.

@@ -10,8 +10,8 @@ import (
 	"github.com/function-chroma/function-chroma/function/shared/access"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/history"
+	"github.com/function-chroma/function-chroma/internal/simulator/store"
 	"github.com/function-chroma/function-chroma/internal/token"
-	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
 // An Access is how clients reach the server in a Pod. The spec can already have another one.

@@ -10,7 +10,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/finding"
-	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/simulator/store"
 )
 
 // inferNode answers a question about a Node from the conditions and the server's Pod. Most users of a namespace cannot

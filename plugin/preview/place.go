@@ -10,9 +10,9 @@ import (
 
 	"github.com/function-chroma/function-chroma/function/shared/ledger"
 	"github.com/function-chroma/function-chroma/internal/cluster"
+	"github.com/function-chroma/function-chroma/internal/simulator"
+	"github.com/function-chroma/function-chroma/internal/simulator/store"
 	"github.com/function-chroma/function-chroma/internal/versions"
-	"github.com/function-chroma/function-chroma/plugin/simulator"
-	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
 // Place objects in the cluster. Those with a UID come from a real cluster, and keep their managed fields and status.

@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
-	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/simulator/store"
 )
 
 // A Pool has objects by kind and namespace, and then by name. A simulation takes only those that the function asks for,

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/function-chroma/function-chroma/internal/simulator/store"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
-	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
 // PreviousOf returns the earlier manifests of a Chroma. If --previous has it in several files, only those count whose

@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/function-chroma/function-chroma/function/decider/singlenode/objects"
-	"github.com/function-chroma/function-chroma/plugin/simulator"
+	"github.com/function-chroma/function-chroma/internal/simulator"
 )
 
 // broken is an image that does not become ready in the real cluster. The simulated kubelet would start it, and the function

@@ -19,8 +19,8 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/apis/definition"
 	"github.com/function-chroma/function-chroma/internal/cluster"
+	"github.com/function-chroma/function-chroma/internal/simulator/store"
 	"github.com/function-chroma/function-chroma/plugin/preview"
-	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
 // A Case is one run of Crossplane's CLI.

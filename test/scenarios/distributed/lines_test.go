@@ -11,7 +11,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/composition"
 	"github.com/function-chroma/function-chroma/function/decider/distributed"
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
-	"github.com/function-chroma/function-chroma/plugin/simulator"
+	"github.com/function-chroma/function-chroma/internal/simulator"
 )
 
 // TestCredentialsGoOnlyToTheirServer: Crossplane 2.4 first calls the function with the new spec and the old Secrets.

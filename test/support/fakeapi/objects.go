@@ -10,8 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/yaml"
 
+	"github.com/function-chroma/function-chroma/internal/simulator/store"
 	"github.com/function-chroma/function-chroma/plugin/preview"
-	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
 // machinery has the objects of Crossplane that the simulator does not create. The step has the name in the simulator's events.

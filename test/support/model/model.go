@@ -1,5 +1,5 @@
 // Package model is a light model of Crossplane and the API server, for the unit tests of a decider. It runs no
-// controller, so a test says when a resource gets ready. For controllers and caches, use plugin/simulator.
+// controller, so a test says when a resource gets ready. For controllers and caches, use internal/simulator.
 //
 // The package cannot use plugin/predict: that imports each decider, so a decider's own tests would import a cycle.
 package model

@@ -1,0 +1,63 @@
+package simulator
+
+import (
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/function-chroma/function-chroma/internal/simulator/store"
+)
+
+// Faults are where tests disturb a cluster. See test/support/faults for the faults themselves.
+type Faults interface {
+	// Run a task of a controller: now, later or never.
+	Run(task Task, run func())
+	// Requested is called before each write, and the function that it returns after it.
+	Requested(actor string) (done func())
+	// Admit changes or refuses a write.
+	Admit(request *store.Request) error
+	// Informer is what Crossplane knows of a kind. It can be out of date.
+	Informer(kind schema.GroupVersionKind) Informer
+	// Decided is called when the function has answered. Crossplane writes the response when write is called.
+	Decided(composite store.Key, write func())
+	// Container is how a container of an image behaves in a Pod.
+	Container(pod, image string) ImageFault
+	// Lost says that the kubelet of a node does not answer.
+	Lost(node string) bool
+}
+
+// Informer reads objects.
+type Informer interface {
+	Peek(key store.Key) *unstructured.Unstructured
+	List(kind schema.GroupVersionKind, namespace string) []*unstructured.Unstructured
+}
+
+// noFaults is a cluster in which all is well.
+type noFaults struct{ store *store.Store }
+
+func (noFaults) Run(_ Task, run func())                      { run() }
+func (noFaults) Requested(string) func()                     { return func() {} }
+func (noFaults) Admit(*store.Request) error                  { return nil }
+func (f noFaults) Informer(schema.GroupVersionKind) Informer { return f.store }
+func (noFaults) Decided(_ store.Key, write func())           { write() }
+func (noFaults) Container(string, string) ImageFault         { return ImageFault{} }
+func (noFaults) Lost(string) bool                            { return false }
+
+// ImageFault is how the containers of an image misbehave. The zero value starts, becomes ready and ends at SIGTERM.
+type ImageFault struct {
+	// Pull of the image fails.
+	Pull bool
+	// Exits soon after the start, with ExitCode. OOM: it was killed because it took too much memory.
+	Exits    bool
+	ExitCode int64
+	OOM      bool
+	// OnlySideContainers says that only containers beside the first one of a Pod misbehave, and no init containers.
+	OnlySideContainers bool
+	// NoProxy runs, but does not listen for clients, like an agent of an earlier release.
+	NoProxy bool
+	// NeverReady runs, and fails its readiness probe.
+	NeverReady bool
+	// IgnoresTerm runs until the end of the grace period.
+	IgnoresTerm bool
+	// Evicted is the phase in which the kubelet ends the Pod for good.
+	Evicted string
+}
