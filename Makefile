@@ -28,6 +28,12 @@ export CROSSPLANE := 2.3
 # The ends of the ranges in docs/start/install.md, as versions of conda-forge. Only the newest Kubernetes is built from source.
 OLDEST := KUBERNETES=1.30.3 HELM_VERSION=3.18.5
 NEWEST := KUBERNETES=1.37 HELM_VERSION=4.2.0
+# STACK=oldest or STACK=newest selects one of these ends for a target that runs Kubernetes or Helm.
+STACK.oldest := $(OLDEST)
+STACK.newest := $(NEWEST)
+ifdef STACK
+$(foreach setting,$(or $(STACK.$(STACK)),$(error Set STACK to oldest or newest)),$(eval export $(setting)))
+endif
 ACTIONLINT := github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 # FUZZTIME of each fuzz target, BENCHTIME of each benchmark.
 FUZZTIME ?= 10s
@@ -71,46 +77,41 @@ PACKAGES := ./test/history ./test/agent ./agent/... ./test/scenarios/... ./plugi
 # without PACKAGES,EXCEPT: the packages that have tests, except for some.
 without = $$(go list -find -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' $(1) | grep -vxF "$$(go list -find $(2))")
 
-# The tests name their levels themselves: see CONTRIBUTING.md. marked PATTERN: the folders with a test file that matches.
+# marked PATTERN: the folders with a test file that matches. The tests name their levels themselves: see CONTRIBUTING.md.
 marked = $$(grep -rlE '$(1)' --include='*_test.go' --exclude-dir=.cache . | xargs -n1 dirname | sort -u)
-# packages_from LEVELS: the packages whose level_test.go has one of these levels.
-packages_from = $(call marked,^var _ = level\.Package.level\.($(1)))
 
-# only TESTS: the value of -run for these tests.
-only = "^($$(echo $(1) | tr ' ' '|'))\$$"
-# exist TESTS,FOLDERS: fails unless the folders have these tests.
-exist = for test in $(1); do grep -rq "^func $$test(" $(2) || { echo "The Makefile names $$test, which does not exist"; exit 1; }; done
+# The tests of these packages take longer to link than to run, so the lower levels do not build them.
+FROM_QUICK := ./docs ./test/agent ./test/demo ./test/history ./test/releases ./test/twin \
+  ./test/scenarios ./test/scenarios/backups ./test/scenarios/distributed
+FROM_MERGE := ./apis/definition ./apis/definition/validation ./apis/generate ./apis/input/v1beta1 ./apis/vald/v1 \
+  ./function ./function/composition ./function/server \
+  ./internal/cluster ./internal/simulator ./internal/simulator/store \
+  ./package/build ./package/cluster ./package/setup \
+  ./plugin ./plugin/lint/nodeloss \
+  ./test/chartparity ./test/e2e/images ./test/e2e/retry ./test/gitops ./test/monitoring ./test/portable ./test/trial ./test/trial/newformat \
+  ./test/support/fixture ./test/support/golden ./test/support/server ./test/support/skip ./test/support/workloads
 
 # With -short, the property tests draw a fifth of their inputs.
 .PHONY: unit
 unit: ## Run the unit tests, which need no server and no tool.
-	@TEST_LEVEL=unit $(TEST) -short $(call without,./...,$(call packages_from,Quick|Merge))
+	@TEST_LEVEL=unit $(TEST) -short $(call without,./...,$(FROM_QUICK) $(FROM_MERGE))
 
 .PHONY: test
 test: $(RESTIC) ## Run the quick tests, and one case of each guarantee with a real server.
-	@TEST_LEVEL=quick $(TEST) -short -p 4 -timeout 60m $(call without,$(PACKAGES),$(call packages_from,Merge))
+	@TEST_LEVEL=quick $(TEST) -short -p 4 -timeout 60m $(call without,$(PACKAGES),$(FROM_MERGE))
+
+# The level merge has two shards, which .ci/run runs side by side. Packages with tests of the level all take the longest,
+# so they are the second shard. Neither shard repeats a package that has only quick tests.
+SHARD.1 = $(call without,$(call marked,level\.(Merge|All)) $(FROM_MERGE),$(SHARD.2))
+SHARD.2 = $(call marked,^[[:space:]]*skip\.Below.*level\.All)
 
 .PHONY: test-merge
-test-merge: test test-ci test-variants ## Run the quick tests, and the slower tests that decide whether a change is merged.
+test-merge: $(if $(SHARD),,test) $(RESTIC) $(VERSITYGW) ## Also run the tests that decide whether a change is merged. SHARD=1 or SHARD=2 runs half of them.
+	@TEST_LEVEL=merge $(TEST) -p 4 -timeout 60m $(foreach shard,$(or $(SHARD),2 1),$(or $(SHARD.$(shard)),$(error Set SHARD to 1 or 2)))
 
 .PHONY: test-all
-test-all: test-slow test-race ## Run all tests that need no API server. Some need root, PostgreSQL, Prometheus or a C compiler.
-
-.PHONY: test-slow
-test-slow: $(RESTIC) $(VERSITYGW) ## Run the tests of all levels, without the race detector.
+test-all: $(RESTIC) $(VERSITYGW) ## Run all tests that need no API server. Some need root, PostgreSQL, Prometheus or a C compiler.
 	TEST_LEVEL=all $(TEST) -p 4 -timeout 60m $(PACKAGES)
-
-# The level merge has two parts, which .ci/run runs side by side. Packages with tests of the level all take the longest,
-# so they are one part. Neither part repeats a package that has only quick tests.
-WITH_LEVEL_ALL = $(call marked,^[[:space:]]*skip\.Below.*level\.All)
-
-.PHONY: test-ci
-test-ci: $(RESTIC) $(VERSITYGW) ## Run the level merge in the packages without tests of the level all.
-	@TEST_LEVEL=merge $(TEST) -p 4 -timeout 30m $(call without,$(call marked,level\.(Merge|All)),$(WITH_LEVEL_ALL))
-
-.PHONY: test-variants
-test-variants: $(RESTIC) $(VERSITYGW) ## Run the level merge in the packages with tests of the level all.
-	@TEST_LEVEL=merge $(TEST) -p 4 -timeout 60m $(WITH_LEVEL_ALL)
 
 # The race detector runs on all packages except these.
 # It would mostly slow down SQLite. The tests in test/agent run the same code with the race detector.
@@ -123,13 +124,12 @@ NO_RACE += ./test/scenarios/...
 NO_RACE_TESTS := TestBuildAllocatesLittle|TestLimitsRefuseWithLittleMemory
 
 .PHONY: test-race
-test-race: $(RESTIC) $(VERSITYGW) ## Run the tests under the race detector, except those in NO_RACE.
-	except=$$(go list $(NO_RACE)); packages=$$(go list $(PACKAGES) | grep -vxF "$$except"); \
-	  CGO_ENABLED=1 $(TEST) -race -p 4 -timeout 120m -skip '$(NO_RACE_TESTS)' $$packages
-
-.PHONY: test-race-ci
-test-race-ci: ## Run the quick tests of the proxy and the gateway under the race detector.
+test-race: $(if $(filter ci,$(SUITE)),,$(RESTIC) $(VERSITYGW)) ## Run the tests under the race detector. SUITE=ci runs only the quick tests of the proxy and the gateway.
+ifeq ($(SUITE),ci)
 	TEST_LEVEL=quick CGO_ENABLED=1 $(TEST) -race -short -skip '$(NO_RACE_TESTS)' $(if $(RUN),-run '$(RUN)') ./agent/proxy ./agent/gateway
+else
+	CGO_ENABLED=1 $(TEST) -race -p 4 -timeout 120m -skip '$(NO_RACE_TESTS)' $(call without,$(PACKAGES),$(NO_RACE))
+endif
 
 ##@ Try the product
 
@@ -139,28 +139,21 @@ demo: ## Show growth, a refused downgrade, a power failure, an undone deletion a
 	@[ -e $(BIN)/demo ] || echo 'The first build takes some minutes.'
 	@GOGC=off GOMEMLIMIT=500MiB go build -ldflags='-s -w' -o $(BIN)/demo ./test/demo && $(BIN)/demo
 
-.PHONY: render
-render: $(BIN)/kubectl-chroma ## Simulate every example and show each reconciliation.
-	@for example in examples/*.yaml; do \
-	  printf '\n=== %s\n' "$$example"; \
-	  $(BIN)/kubectl-chroma render --trace -f "$$example"; \
-	done
-
 .PHONY: up
 up: ## Start a local cluster with everything from this checkout, with Docker or as root on Linux.
 	@BIN='$(BIN)' VERSION='$(VERSION)' NODE_TOOLS='$(NODE_TOOLS)' test/support/up.sh up
 
 .PHONY: up-test
-up-test: down ## Run make up and its first commands in a new local cluster, and delete it.
+up-test: down ## Run make up and its first commands in a new local cluster, and delete it. It takes STACK=oldest.
 	$(MAKE) up
 	export PATH='$(CURDIR)'/.cache/up:$$PATH; kubectl apply -f examples/single-node.yaml; \
 	  kubectl wait --for=condition=Ready chroma/demo --timeout=5m; kubectl chroma check demo --deep
 	$(MAKE) down
 
 # With Docker, make up would use the Kubernetes of kind.
-.PHONY: up-test-oldest
-up-test-oldest: ## Run up-test without Docker, with the oldest Kubernetes and Helm that we promise.
-	DOCKER_HOST=unix:///dev/null $(OLDEST) $(MAKE) up-test
+ifdef STACK
+up-test: export DOCKER_HOST := unix:///dev/null
+endif
 
 .PHONY: down
 down: ## Delete the local cluster.
@@ -174,18 +167,9 @@ lint: $(BIN)/golangci-lint ## Run golangci-lint, and actionlint on the workflows
 	go run $(ACTIONLINT)
 	GOGC=100 $(BIN)/golangci-lint run --build-tags e2e,bench,gitops,route,tools,release ./...
 
-.PHONY: vet
-vet: ## Run go vet.
-	go vet ./...
-
 .PHONY: generate
 generate: ## Generate the definitions and the Compositions from the Go code.
 	go generate ./...
-
-.PHONY: bench
-bench: ## Run the benchmarks. RUN=BenchmarkAdd runs one, and BENCHTIME=1m measures longer.
-	$(TEST) -run '^$$' -bench '$(or $(RUN),.)' -benchtime $(BENCHTIME) -benchmem \
-	  $(if $(RUN),$$(grep -rlE '^func $(RUN)' --include='*_test.go' . | xargs -n1 dirname | sort -u),./...)
 
 # By default, Go shortens each new input for up to a minute. A target with long inputs would do nothing else.
 .PHONY: fuzz
@@ -206,21 +190,12 @@ render-test: $(addprefix $(BIN)/,crossplane crossplane-core function kubectl-chr
 	  UPDATE=$(UPDATE) $(TEST) -tags tools -count=1 -v ./test/render
 
 .PHONY: package-test
-package-test: $(BIN)/crossplane $(BIN)/helm ## Check the Helm chart, and that the packages are reproducible and can be pushed.
+package-test: $(BIN)/crossplane $(BIN)/helm ## Check the Helm chart, and that the packages are reproducible and can be pushed. It takes STACK.
 	CROSSPLANE_CLI=$(BIN)/crossplane HELM=$(BIN)/helm $(TEST) -tags tools -count=1 -v -run 'TestBuildAndPush|TestChart' ./package/build
 
 .PHONY: plugin-apiserver
-plugin-apiserver: $(addprefix $(BIN)/,etcd kube-apiserver kubectl helm) ## Test the definitions, the chart and the plugin with a real API server.
+plugin-apiserver: $(addprefix $(BIN)/,etcd kube-apiserver kubectl helm) ## Test the definitions, the chart and the plugin with a real API server. It takes STACK.
 	E2E_BIN=$(BIN) HELM=$(BIN)/helm $(TEST) -tags tools -count=1 -v ./test/apiserver
-
-.PHONY: platform-test
-platform-test: ## Run package-test and plugin-apiserver with the oldest Kubernetes and Helm that we promise, and package-test with the newest.
-	$(OLDEST) $(MAKE) package-test plugin-apiserver
-	$(NEWEST) $(MAKE) package-test
-
-.PHONY: plugin-scale
-plugin-scale: $(BIN)/etcd $(BIN)/kube-apiserver ## Measure the time and memory of a table of 5,000 Chromas.
-	E2E_BIN=$(BIN) $(TEST) -tags tools -run '^$$' -bench . -benchtime 1x ./test/apiserver
 
 include package/release.mk
 
@@ -234,10 +209,6 @@ record-release: $(BIN)/restic ## Record what COMMIT offers and stores, for the t
 .PHONY: chart-parity
 chart-parity: $(BIN)/chart-render ## Compare distributed Chroma with its Helm chart: CHART=<checkout of Chroma> VERSION=93652ec.
 	go run ./test/chartparity -checkout '$(CHART)' -version '$(VERSION)' -render $(BIN)/chart-render
-
-.PHONY: distributed-images
-distributed-images: ## Look up all images of each version of distributed Chroma in their registry.
-	go run ./test/published
 
 .PHONY: vald-parity
 vald-parity: ## Compare the schema and the default template of ValdRelease with Vald: CHECKOUT=<checkout of Vald v1.8.0>.
@@ -253,10 +224,6 @@ sim: ## Test the function with SIM_ACTIONS (300000) random events in a simulated
 NODE_TOOLS := etcd kube-apiserver kube-controller-manager kube-scheduler kubelet kube-proxy kubectl coredns network-policies helm crossplane crossplane-core provider-kubernetes
 E2E_TOOLS := $(NODE_TOOLS) helm-operator kube-state-metrics metrics-server versitygw restic
 
-.PHONY: e2e
-e2e: $(addprefix $(BIN)/,$(E2E_TOOLS)) ## Run the tests on a new, real cluster. RUN=TestName runs one test, CROSSPLANE=2.4 uses that line.
-	E2E_BIN=$(BIN) $(TEST) -tags e2e,$(E2E_TAGS) -count=1 -v -timeout 200m -p 1 $(if $(RUN),-run '$(RUN)') ./test/e2e/cluster ./test/e2e
-
 # The cluster tests of CI: one for each kind of guarantee, without the slow tests.
 E2E_CI := TestExample TestImageSize TestDataStays TestDeletion TestRetainRightBefore TestRetainWhileDown \
   TestRefusals TestWebhook TestDistributedObjects TestVald \
@@ -265,58 +232,48 @@ E2E_CI := TestExample TestImageSize TestDataStays TestDeletion TestRetainRightBe
 # CI upgrades only from the last release.
 LAST_RELEASE = $$(sort test/releases/testdata/*/commit.txt | tail -1 | cut -d" " -f2 | cut -c1-8)
 
-.PHONY: e2e-oldest e2e-newest
-e2e-oldest: ## Run the cluster tests with the oldest Kubernetes and Helm that we promise.
-	$(OLDEST) $(MAKE) e2e
-e2e-newest: ## Run the cluster tests with the newest Kubernetes and Helm that we promise.
-	$(NEWEST) $(MAKE) e2e
+# Each SUITE has its tests, and may have a build tag, a file that it needs, and commands that run before it.
+TESTS.ci = ^($$(echo $(E2E_CI) | tr ' ' '|'))$$
+BEFORE.ci = for test in $(E2E_CI); do grep -rq "^func $$test(" test/e2e || { echo "E2E_CI names $$test, which does not exist"; exit 1; }; done; \
+  export E2E_RESTARTS=3 E2E_RELEASES=$(LAST_RELEASE);
+# The real servers of distributed Chroma.
+TESTS.distributed = ^TestDistributed(Servers|Example|Backup|Disaster|Stores|Upgrade|Move)
+NEEDS.distributed = $(CACHE)/applications/requirements.txt
+BEFORE.distributed = $(if $(E2E_DISTRIBUTED_IMAGES),,$(error Set E2E_DISTRIBUTED_IMAGES to a registry or a folder with the images)) \
+  export PYTHON=$(CACHE)/applications/bin/python;
+# The real Argo CD and Flux, and a Composition of your own.
+TESTS.gitops = ^Test(GitOps|OwnComposition)
+TAG.gitops = gitops
+BEFORE.gitops = $(if $(E2E_ARGOCD),,$(error Set E2E_ARGOCD to a folder with argocd, application-crd.yaml and appproject-crd.yaml)) \
+  test/support/tools/build.sh $(BIN) source-controller kustomize-controller external-secrets function-patch-and-transform;
+# The example of an HTTPRoute, with the real Traefik and cert-manager.
+TESTS.route = ^TestRoute
+TAG.route = route
+BEFORE.route = test/support/tools/build.sh $(BIN) traefik cert-manager;
+# Each component is killed ten times during upgrades.
+TESTS.soak = TestFaults
+BEFORE.soak = export E2E_ROUNDS=10;
 
-.PHONY: e2e-addons e2e-tools
-e2e-addons: $(addprefix $(BIN)/,provider-kubernetes metrics-server kube-state-metrics helm-operator coredns network-policies)
+E2E_SELECTED = $(if $(RUN),'$(RUN)',"$(if $(SUITE),$(or $(TESTS.$(SUITE)),$(error There is no SUITE $(SUITE): see make help)))")
+
+.PHONY: e2e
+e2e: e2e-tools $(NEEDS.$(SUITE)) ## Run the tests on a new, real cluster: all, RUN=TestName, or SUITE=ci, distributed, gitops, route or soak. It takes STACK and CROSSPLANE.
+	$(BEFORE.$(SUITE)) E2E_BIN=$(BIN) $(TEST) -tags e2e,$(or $(E2E_TAGS),$(TAG.$(SUITE))) -count=1 -v -timeout 200m -p 1 \
+	  -run $(E2E_SELECTED) ./test/e2e/cluster ./test/e2e
+
+.PHONY: e2e-tools
 e2e-tools: $(addprefix $(BIN)/,$(E2E_TOOLS)) ## Build the tools for the cluster tests. The first time is slow: see docs/development/figures.md.
-
-.PHONY: e2e-ci
-e2e-ci: ## Run the cluster tests that CI runs.
-	@$(call exist,$(E2E_CI),test/e2e)
-	@E2E_RESTARTS=3 E2E_RELEASES=$(LAST_RELEASE) $(MAKE) e2e RUN=$(call only,$(E2E_CI))
-
-.PHONY: e2e-distributed
-e2e-distributed: $(CACHE)/applications/requirements.txt ## Run the real servers of distributed Chroma. E2E_DISTRIBUTED_IMAGES names their images.
-	$(if $(E2E_DISTRIBUTED_IMAGES),,$(error Set E2E_DISTRIBUTED_IMAGES to a registry or a folder with the images))
-	PYTHON=$(CACHE)/applications/bin/python $(MAKE) e2e RUN='^TestDistributed(Servers|Example|Backup|Disaster|Stores|Upgrade|Move)'
-
-.PHONY: e2e-gitops
-e2e-gitops: ## Run the real Argo CD and Flux, and a Composition of your own. E2E_ARGOCD names a folder with Argo CD.
-	$(if $(E2E_ARGOCD),,$(error Set E2E_ARGOCD to a folder with argocd, application-crd.yaml and appproject-crd.yaml))
-	test/support/tools/build.sh $(BIN) source-controller kustomize-controller external-secrets function-patch-and-transform
-	$(MAKE) e2e E2E_TAGS=gitops RUN='$(or $(RUN),^Test(GitOps|OwnComposition))'
-
-.PHONY: e2e-route
-e2e-route: ## Run the example of an HTTPRoute with the real Traefik and cert-manager.
-	test/support/tools/build.sh $(BIN) traefik cert-manager
-	$(MAKE) e2e E2E_TAGS=route RUN='^TestRoute'
 
 .PHONY: e2e-tutorial
 e2e-tutorial: ## Run make up without Docker, the commands of the tutorial, and make down.
 	$(TEST) -tags e2e -count=1 -v -timeout 120m ./test/e2e/tutorial
 
-.PHONY: e2e-soak
-e2e-soak: ## Kill each component ten times during upgrades.
-	E2E_ROUNDS=10 $(MAKE) e2e RUN=TestFaults
-
-.PHONY: e2e-stop
-e2e-stop: ## Stop a cluster that was kept with E2E_KEEP=1. Set the same E2E_DIR.
-	kill "$$(cat "$${E2E_DIR:?}"/supervisor.pid)"
-
 ##@ Test real servers and their data
 
+# ALL=1 takes 20 minutes and 3.5 GB.
 .PHONY: trial
-trial: ## Test whether a version opens the data of another: FROM=1.4.1 TO=1.5.9. RUNTIME=docker uses container images.
-	go run ./test/trial/cmd -from '$(FROM)' -to '$(TO)' -runtime '$(RUNTIME)'
-
-.PHONY: trials
-trials: ## Test every pair of versions that npm has. This takes 20 minutes and 3.5 GB.
-	go run ./test/trial/cmd -all
+trial: ## Test whether a version opens the data of another: FROM=1.4.1 TO=1.5.9, or ALL=1 for each pair. RUNTIME=docker uses images.
+	go run ./test/trial/cmd $(if $(ALL),-all,-from '$(FROM)' -to '$(TO)' -runtime '$(RUNTIME)')
 
 .PHONY: new-format
 new-format: ## Test a release, and print its rows for the tables: VERSION=1.5.10, or IMAGE=<image> RUNTIME=docker. HISTORIES=50.
@@ -329,17 +286,17 @@ trial-power: ## Cut the power of Chroma or VecturaDB on Linux as root: FAILURES=
 	  $(if $(POWER_SEED),-seed $(POWER_SEED))
 
 .PHONY: histories
-histories: $(RESTIC) $(VERSITYGW) ## Test repairs, erasures and restores on random data: HISTORIES=500 VECTURADB_HISTORIES=100 LOST_VOLUMES=200 HISTORY_SEED=1.
+histories: $(RESTIC) $(VERSITYGW) ## Test repairs, erasures and restores on random data: HISTORIES=500 VECTURADB_HISTORIES=100 LOST_VOLUMES=200 HISTORY_SEED=1, or SUITE=ci.
+ifeq ($(SUITE),ci)
+	HISTORIES=6 VECTURADB_HISTORIES=1 LOST_VOLUMES=2 \
+		$(TEST) -count=1 -timeout 30m -run 'TestHistories|TestTimelines|TestLostVolumes' ./test/history
+else
 	HISTORIES=$(or $(HISTORIES),500) VECTURADB_HISTORIES=$(or $(VECTURADB_HISTORIES),100) \
 		LOST_VOLUMES=$(or $(LOST_VOLUMES),200) \
 		$(TEST) -count=1 -v -timeout 180m -run 'TestHistories|TestTimelines|TestLostVolumes' ./test/history
 	CATALOG_HISTORIES=10000 $(TEST) -count=1 -v -run TestHistories ./internal/catalog
 	EACH_FILE=1 $(TEST) -count=1 -timeout 60m -run TestEachFileDamaged ./test/agent
-
-.PHONY: histories-ci
-histories-ci: $(RESTIC) $(VERSITYGW) ## Run the few histories that CI runs.
-	HISTORIES=6 VECTURADB_HISTORIES=1 LOST_VOLUMES=2 \
-		$(TEST) -count=1 -timeout 30m -run 'TestHistories|TestTimelines|TestLostVolumes' ./test/history
+endif
 
 OLD_CHROMAS := $(foreach version,0.4.24 0.5.23 0.6.3 1.0.21,$(CACHE)/old/$(version)/bin/chroma)
 
@@ -361,38 +318,26 @@ $(CACHE)/applications/requirements.txt: test/applications/requirements.txt .pyth
 
 ##@ Measure
 
-.PHONY: bench-index
-bench-index: ## Compare the build of a vector index with hnswlib. Needs g++ and libhnswlib-dev: RECORDS=100000.
-	RECORDS=$(RECORDS) GOGC=25 $(TEST) -run '^$$' -bench '^BenchmarkBuild$$' -benchtime 1x -timeout 0 ./agent/volume/hnsw
+# Each BENCH has its command, and may have files that it needs. docs/development/checks.md says what each one measures.
+ONCE = $(TEST) -run '^$$' -benchtime 1x -timeout 0
+ON_CLUSTER = $(MAKE) e2e E2E_TAGS=bench
+BENCH.go = $(TEST) -run '^$$' -bench '$(or $(RUN),.)' -benchtime $(BENCHTIME) -benchmem $(if $(RUN),$(call marked,^func $(RUN)),./...)
+BENCH.index = GOGC=25 $(ONCE) -bench '^BenchmarkBuild$$' ./agent/volume/hnsw
+BENCH.requests = RECORDS=$(or $(RECORDS),100000) $(ONCE) -bench '$(or $(RUN),^BenchmarkRequests)' -benchtime $(or $(ROUNDS),21)x ./test/agent
+BENCH.copy = PYTHON=$(CACHE)/applications/bin/python $(ONCE) -bench '^BenchmarkCopy' ./test/agent
+NEEDS.copy = $(CACHE)/applications/requirements.txt
+BENCH.plugin = E2E_BIN=$(BIN) $(ONCE) -tags tools -bench . ./test/apiserver
+NEEDS.plugin = $(BIN)/etcd $(BIN)/kube-apiserver
+BENCH.searches = $(ON_CLUSTER) RUN=^TestMeasureSearches
+BENCH.backup = $(ON_CLUSTER) RUN=^TestMeasureBackup
+BENCH.continuous = $(ON_CLUSTER) RUN=^TestMeasureContinuous
+BENCH.traffic = $(ON_CLUSTER) RUN=^TestMeasureTraffic
+BENCH.sizes = $(ON_CLUSTER) RUN=^TestMeasureSizes
+BENCH.prompt = $(ON_CLUSTER) RUN=^TestMeasurePrompt
 
-.PHONY: bench-requests
-bench-requests: ## Compare the requests of Chroma alone and with the agent: RECORDS=100000 CHROMA=1.5.9 TUNING=LargeCollection. LOADED=<folder> keeps the data for later runs.
-	RECORDS=$(or $(RECORDS),100000) $(TEST) -run '^$$' -bench '$(or $(RUN),^BenchmarkRequests)' -benchtime $(or $(ROUNDS),21)x -timeout 0 ./test/agent
-	$(if $(RUN),,$(MAKE) bench-searches)
-
-.PHONY: bench-searches
-bench-searches: ## Compare exactSearch with Chroma alone, on a new, real cluster: RECORDS=100000. bench-requests ends with it.
-	$(MAKE) e2e E2E_TAGS=bench RUN='^TestMeasureSearches'
-
-.PHONY: bench-copy
-bench-copy: $(CACHE)/applications/requirements.txt ## Compare a copy with a loop of Chroma's Python client: RECORDS=100000.
-	PYTHON=$(CACHE)/applications/bin/python RECORDS=$(RECORDS) $(TEST) -run '^$$' -bench '^BenchmarkCopy' -benchtime 1x -timeout 0 ./test/agent
-
-.PHONY: bench-backup
-bench-backup: ## Measure a backup of 1 GB and its restore on a new, real cluster.
-	$(MAKE) e2e E2E_TAGS=bench RUN='^TestMeasureBackup$$$$'
-
-.PHONY: bench-continuous
-bench-continuous: ## Measure the delay and the cost of a continuous backup on a new, real cluster.
-	$(MAKE) e2e E2E_TAGS=bench RUN='^TestMeasureContinuous'
-
-.PHONY: bench-traffic
-bench-traffic: ## Run the traffic of four applications on a new, real cluster, with restarts and backups: TRAFFIC_TIME=1h.
-	$(MAKE) e2e E2E_TAGS=bench RUN='^TestMeasureTraffic$$$$'
-
-.PHONY: bench-sizes
-bench-sizes: ## Measure a Chroma with RECORDS='100000 1000000' on a new, real cluster. LOADED=<folder> keeps the volumes for later runs.
-	$(MAKE) e2e E2E_TAGS=bench RUN='^TestMeasureSizes$$$$'
+.PHONY: bench
+bench: $(NEEDS.$(BENCH)) ## Run the Go benchmarks, or RUN=BenchmarkAdd, or BENCH=index, requests, copy, plugin, searches, backup, continuous, traffic, sizes or prompt.
+	$(or $(BENCH.$(or $(BENCH),go)),$(error There is no BENCH $(BENCH): see make help))
 
 .PHONY: clean
 clean: ## Remove all build results and cached tools.

@@ -46,6 +46,7 @@ func TestEachPromiseHasQuickCase(t *testing.T) {
 	if diff := cmp.Diff(slices.Sorted(slices.Values(promises)), slices.Sorted(slices.Values(shown))); diff != "" {
 		t.Errorf("-promises in guarantees.md, +rows in development/tests.md:\n%s", diff)
 	}
+	leftOut := listInMakefile(t, "FROM_MERGE")
 	for _, row := range rows {
 		promise, path, name := row[1], row[2], row[3]
 		written := name
@@ -55,11 +56,32 @@ func TestEachPromiseHasQuickCase(t *testing.T) {
 		if lacks := readTests(t, path).missing(written); lacks != "" {
 			t.Errorf("promise %s: %s has no %s", promise, path, lacks)
 		}
-		mark, _ := os.ReadFile(filepath.Join("..", filepath.Dir(path), "level_test.go")) // Most packages have none.
-		if strings.Contains(string(mark), "level.Merge") || alwaysSlow(t, filepath.Join("..", path), nil, name) {
+		if slices.Contains(leftOut, "./"+filepath.Dir(path)) || alwaysSlow(t, filepath.Join("..", path), nil, name) {
 			t.Errorf("promise %s: make test leaves out %s", promise, name)
 		}
 	}
+}
+
+func TestListedPackagesHaveTests(t *testing.T) {
+	for _, folder := range append(listInMakefile(t, "FROM_QUICK"), listInMakefile(t, "FROM_MERGE")...) {
+		if tests, _ := filepath.Glob(filepath.Join("..", folder, "*_test.go")); len(tests) == 0 {
+			t.Errorf("the Makefile lists %s, which has no tests", folder)
+		}
+	}
+}
+
+// listInMakefile returns the words of a variable.
+func listInMakefile(t *testing.T, variable string) []string {
+	t.Helper()
+	makefile, err := os.ReadFile("../Makefile")
+	if err != nil {
+		t.Fatal(err)
+	}
+	list := regexp.MustCompile(`(?m)^` + variable + ` := ((?:.*\\\n)*.*)`).FindSubmatch(makefile)
+	if list == nil {
+		t.Fatalf("the Makefile has no %s", variable)
+	}
+	return strings.Fields(strings.ReplaceAll(string(list[1]), `\`, ""))
 }
 
 func isNumber(text string) bool {

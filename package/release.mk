@@ -23,27 +23,15 @@ push: $(BIN)/crossplane ## Push the packages and the chart in dist/ to REGISTRY.
 	go run ./package/build -crossplane $(BIN)/crossplane -output dist -version $(VERSION) -registry $(REGISTRY) -push
 	@$(PUBLISHED) | sed 's/^/pushed /'
 
-.PHONY: plugin-release
-plugin-release: ## Build the plugin of VERSION for all PLATFORMS into dist/plugin, with the Krew manifest.
-	GOFLAGS="$(RELEASE_GOFLAGS)" PLATFORMS='$(PLATFORMS)' package/plugin.sh $(VERSION)
-
-.PHONY: sbom
-sbom: $(BIN)/cyclonedx-gomod ## Write the Go modules in the packages into dist/sbom*.json, in the format of CycloneDX.
-	@mkdir -p dist
-	GOFLAGS= $(BIN)/cyclonedx-gomod mod -json -licenses -noserial -notimestamp -output dist/sbom.json .
-	GOFLAGS= $(BIN)/cyclonedx-gomod mod -json -licenses -noserial -notimestamp -output dist/sbom-restic.json package/restic
-
 # The documentation is for the version that the Makefile sets.
 .PHONY: release
-release: ## Build everything that a release has into dist/. This pushes nothing.
+release: $(BIN)/cyclonedx-gomod ## Build the packages, the plugin for all PLATFORMS, the SBOM and the notes into dist/. This pushes nothing.
 	@grep -qx 'VERSION ?= $(VERSION)' Makefile || { echo 'cannot release $(VERSION): set VERSION in the Makefile, and run go test ./docs'; exit 1; }
-	$(MAKE) package plugin-release sbom
+	$(MAKE) package
+	GOFLAGS="$(RELEASE_GOFLAGS)" PLATFORMS='$(PLATFORMS)' package/plugin.sh $(VERSION)
+	GOFLAGS= $(BIN)/cyclonedx-gomod mod -json -licenses -noserial -notimestamp -output dist/sbom.json .
+	GOFLAGS= $(BIN)/cyclonedx-gomod mod -json -licenses -noserial -notimestamp -output dist/sbom-restic.json package/restic
 	chart=$$($(PUBLISHED) | tail -1); package/notes.sh $(VERSION) $(REGISTRY) "$${chart%:*}" > dist/notes.md
-
-.PHONY: release-test
-release-test: ## Build a release with the plugin for one platform, and rehearse it.
-	$(MAKE) release PLATFORMS=linux_amd64
-	$(MAKE) rehearse
 
 .PHONY: rehearse
 rehearse: $(BIN)/crossplane $(BIN)/cosign $(BIN)/govulncheck ## Check the files in dist/, and run each tool of a release with a local registry and key.
@@ -58,25 +46,19 @@ vulnerabilities: $(BIN)/govulncheck ## Look for known vulnerabilities in the cod
 pull: ## Pull the packages and the chart of VERSION from REGISTRY without credentials.
 	go run ./package/build -version $(VERSION) -registry $(REGISTRY) -pull
 
-.PHONY: sign
-sign: $(BIN)/cosign ## Sign the pushed packages with cosign. It needs the identity of the GitHub workflow.
+# The workflow's steps are targets, so that make rehearse runs the same commands. cosign needs the identity of the workflow.
+.PHONY: draft
+draft: $(BIN)/cosign ## Sign the checksums, and create a draft of the release on GitHub.
+	$(BIN)/cosign sign-blob --yes $(SIGN_FLAGS) --bundle dist/plugin/checksums.txt.bundle dist/plugin/checksums.txt
+	$(GH) release create $(VERSION) --draft --verify-tag --notes-file dist/notes.md dist/plugin/* dist/sbom*.json
+
+.PHONY: publish
+publish: $(BIN)/cosign ## Push and sign the packages, and publish the draft. Standard input has the password of the user LOGIN.
+	$(BIN)/cosign login $(firstword $(subst /, ,$(REGISTRY))) --username '$(LOGIN)' --password-stdin
+	$(MAKE) push
 	packages=$$($(PUBLISHED)); for package in $$packages; do \
 	  $(BIN)/cosign sign --yes --recursive $(SIGN_FLAGS) "$$package"; \
 	done
-
-# The other steps of the workflow are targets too, so that make rehearse runs the same commands.
-.PHONY: sign-checksums login draft publish
-sign-checksums: $(BIN)/cosign
-	$(BIN)/cosign sign-blob --yes $(SIGN_FLAGS) --bundle dist/plugin/checksums.txt.bundle dist/plugin/checksums.txt
-
-# The password of the user LOGIN is on standard input.
-login: $(BIN)/cosign
-	$(BIN)/cosign login $(firstword $(subst /, ,$(REGISTRY))) --username '$(LOGIN)' --password-stdin
-
-draft:
-	$(GH) release create $(VERSION) --draft --verify-tag --notes-file dist/notes.md dist/plugin/* dist/sbom*.json
-
-publish:
 	$(GH) release edit $(VERSION) --draft=false
 
 # Go must not download a newer version of itself for a tool: on GitHub, setup-go forbids that.

@@ -12,7 +12,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        lane: [test, lint, package, cluster, make test-slow, make test-race, make up-test-oldest, make release-test]
+        lane: [test, lint, package, cluster, make test-all, make test-race, make up-test STACK=oldest, make release rehearse PLATFORMS=linux_amd64]
     steps:
     # The tests build earlier releases from the history.
     - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1

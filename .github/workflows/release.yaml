@@ -30,13 +30,9 @@ jobs:
     - run: make release
     # Each tool runs before anything is published. The signature and the draft also try the identity and the token of this job.
     - run: make rehearse
-    - run: make sign-checksums
     - run: make draft
-    - run: make login LOGIN="$GITHUB_ACTOR" <<<"$GH_TOKEN"
     # From here on, users can see the release.
-    - run: make push
-    - run: make sign
-    - run: make publish
+    - run: make publish LOGIN="$GITHUB_ACTOR" <<<"$GH_TOKEN"
   # New packages are private. This is a job of its own, so that you can run it again after you have made them public.
   pull:
     needs: release

@@ -14,22 +14,22 @@ jobs:
       fail-fast: false
       matrix:
         target:
-        - test-all
+        - test-all test-race
         - sim
         - histories
         - trial-power
         - fuzz FUZZTIME=1m
         - applications-test
-        - bench-traffic
+        - bench BENCH=traffic
         - vulnerabilities
         - e2e-tutorial
-        - e2e-route
-        - up-test-oldest
+        - e2e SUITE=route
+        - up-test STACK=oldest
         # With the newest API server, which conda-forge lacks.
-        - plugin-apiserver KUBERNETES=1.37 HELM_VERSION=4.2.0
+        - plugin-apiserver STACK=newest
         # All cluster tests: both ends of Crossplane, provider-kubernetes, Kubernetes and Helm.
-        - e2e-oldest CROSSPLANE=2.3
-        - e2e-newest CROSSPLANE=2.4
+        - e2e STACK=oldest CROSSPLANE=2.3
+        - e2e STACK=newest CROSSPLANE=2.4
         # Chroma's official image.
         - e2e E2E_CHROMA_IMAGES=docker.io/chromadb/chroma
         - trial FROM=1.4.1 TO=1.5.9 RUNTIME=docker
@@ -69,7 +69,7 @@ jobs:
         curl --fail --location --output argocd "https://github.com/argoproj/argo-cd/releases/download/$TAG/argocd-linux-amd64"
         curl --fail --remote-name-all "https://raw.githubusercontent.com/argoproj/argo-cd/$TAG/manifests/crds/{application,appproject}-crd.yaml"
         chmod +x argocd
-    - run: sudo env "PATH=$PATH" "NIGHT=$GITHUB_RUN_NUMBER" .ci/run make e2e-gitops "E2E_ARGOCD=$RUNNER_TEMP/argocd"
+    - run: sudo env "PATH=$PATH" "NIGHT=$GITHUB_RUN_NUMBER" .ci/run make e2e SUITE=gitops "E2E_ARGOCD=$RUNNER_TEMP/argocd"
 
   # The official images of distributed Chroma, instead of the stand-in: the newest version, an upgrade to it, and the
   # example. Only some machines have AVX-512, so the same job has to look for it and to run the tests.
@@ -93,7 +93,7 @@ jobs:
         fi
     - id: tests
       if: steps.machine.outputs.ready
-      run: sudo env "PATH=$PATH" "NIGHT=$GITHUB_RUN_NUMBER" .ci/run make e2e-distributed E2E_DISTRIBUTED_IMAGES=docker.io
+      run: sudo env "PATH=$PATH" "NIGHT=$GITHUB_RUN_NUMBER" .ci/run make e2e SUITE=distributed E2E_DISTRIBUTED_IMAGES=docker.io
   distributed:
     needs: try-distributed
     if: ${{ !cancelled() && needs.try-distributed.outputs.tests != 'skipped' }}
@@ -112,7 +112,7 @@ jobs:
       with: {persist-credentials: false}
     - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
       with: {go-version: '1.27', check-latest: true}
-    - run: make distributed-images
+    - run: go run ./test/published
 
   # The newest release of each product against our tables. The log ends with the rows that the tables lack.
   newest:

@@ -20,22 +20,23 @@ import (
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
-// TestReleaseIsComplete checks what `make release` wrote into the folder DIST, and publishes it to a registry of its own. `make release-test`
-// runs both.
+// TestReleaseIsComplete checks what `make release` wrote into the folder DIST, and publishes it to a registry of its own.
+// `make release rehearse` runs both.
 func TestReleaseIsComplete(t *testing.T) {
 	dist, cosign := os.Getenv("DIST"), os.Getenv("COSIGN_PROGRAM")
 	if dist == "" || cosign == "" {
-		skip.CannotRunf(t, "DIST and COSIGN_PROGRAM are not set: run make release-test")
+		skip.CannotRunf(t, "DIST and COSIGN_PROGRAM are not set: run make release rehearse")
 	}
 	t.Run("Files", func(t *testing.T) { wantFiles(t, dist) })
-	t.Run("Registry", func(t *testing.T) { rehearse(t, dist, cosign) })
+	// With --help, gh checks the flags and changes nothing.
+	gh := "gh --help"
 	t.Run("GitHub", func(t *testing.T) {
 		if _, err := exec.LookPath("gh"); err != nil {
+			gh = "true" // The other tools can still be tried.
 			skip.CannotRunf(t, "there is no gh: install GitHub's CLI")
 		}
-		// With --help, gh checks the flags and changes nothing.
-		execute(t, "make", "draft", "publish", "GH=gh --help")
 	})
+	t.Run("Registry", func(t *testing.T) { rehearse(t, dist, cosign, gh) })
 }
 
 // execute a command in the root of the module. Its input is the password of the registry.
@@ -49,16 +50,19 @@ func execute(t *testing.T, program string, arguments ...string) {
 }
 
 // rehearse the targets of the workflow. A key replaces the identity of the workflow, so nothing leaves the machine.
-func rehearse(t *testing.T, dist, cosign string) {
+func rehearse(t *testing.T, dist, cosign, gh string) {
 	guarded, folder := startRegistry(t), t.TempDir()
 	r, key := release(t, guarded.host+"/team/function-chroma"), filepath.Join(folder, "cosign")
 	t.Setenv("DOCKER_CONFIG", folder)
 	t.Setenv("COSIGN_PASSWORD", "")
 	bundle := filepath.Join(dist, "plugin", "checksums.txt.bundle")
 	t.Cleanup(func() { os.Remove(bundle) })
-	variables := []string{"VERSION=" + r.Version, "REGISTRY=" + r.Registry, "LOGIN=" + registryUser, "SIGN_FLAGS=--key " + key + ".key --tlog-upload=false"}
+	variables := []string{
+		"VERSION=" + r.Version, "REGISTRY=" + r.Registry, "LOGIN=" + registryUser, "GH=" + gh,
+		"SIGN_FLAGS=--key " + key + ".key --tlog-upload=false",
+	}
 	execute(t, cosign, "generate-key-pair", "--output-key-prefix", key)
-	for _, target := range []string{"sign-checksums", "login", "push", "sign"} {
+	for _, target := range []string{"draft", "publish"} {
 		execute(t, "make", append(variables, target)...)
 	}
 	if _, err := os.Stat(bundle); err != nil {

@@ -99,7 +99,7 @@ func measureCopy(b *testing.B, from, to *server.Server) (seconds, memory float64
 func BenchmarkCopy(b *testing.B) {
 	python := os.Getenv("PYTHON")
 	if python == "" {
-		skip.CannotRunf(b, "PYTHON names no Python with Chroma's client: run make bench-copy")
+		skip.CannotRunf(b, "PYTHON names no Python with Chroma's client: run make bench BENCH=copy")
 	}
 	count, err := strconv.Atoi(cmp.Or(os.Getenv("RECORDS"), "100000"))
 	must(b, err)

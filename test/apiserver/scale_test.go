@@ -59,7 +59,7 @@ func TestTableIsPaged(t *testing.T) {
 	}
 }
 
-// BenchmarkScale measures the commands with 5,000 Chromas, or with PLUGIN_SCALE: make plugin-scale.
+// BenchmarkScale measures the commands with 5,000 Chromas, or with PLUGIN_SCALE: make bench BENCH=plugin.
 func BenchmarkScale(b *testing.B) {
 	count, err := strconv.Atoi(cmp.Or(os.Getenv("PLUGIN_SCALE"), "5000"))
 	if err != nil {

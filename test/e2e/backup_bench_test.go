@@ -23,7 +23,7 @@ import (
 // TestMeasureBackup prints how long a backup of 1 GB and its restore take in Pods with the default limits. It sets no limit for the times.
 func TestMeasureBackup(t *testing.T) {
 	if world.node == nil {
-		skip.CannotRunf(t, "make bench-backup runs this measurement on its own node")
+		skip.CannotRunf(t, "make bench BENCH=backup runs this measurement on its own node")
 	}
 	s := newScene(t, 2)
 	s.startStore()

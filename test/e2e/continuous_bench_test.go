@@ -21,7 +21,7 @@ import (
 func newContinuousScene(t *testing.T) *scene {
 	t.Helper()
 	if world.node == nil {
-		skip.CannotRunf(t, "make bench-continuous runs this measurement on its own node")
+		skip.CannotRunf(t, "make bench BENCH=continuous runs this measurement on its own node")
 	}
 	s := newScene(t, 2)
 	s.startStore()

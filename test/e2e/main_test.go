@@ -5,7 +5,7 @@
 //
 //	E2E_KEEP=1 E2E_DIR=/tmp/e2e make e2e RUN=TestUpgrade
 //
-// keeps the cluster, so that the next run starts in seconds. `make e2e-stop` stops the cluster.
+// keeps the cluster, so that the next run starts in seconds. To stop the cluster, end the process in /tmp/e2e/supervisor.pid.
 package e2e
 
 import (

@@ -173,7 +173,7 @@ func (f filtered) throughput(s *scene, tuning string, both [2]contestant) {
 // TestMeasureSearches compares exactSearch with a Chroma that has neither the proxy nor a tuning, on copies of one volume.
 func TestMeasureSearches(t *testing.T) {
 	if world.node == nil {
-		skip.CannotRunf(t, "make bench-requests runs this measurement on its own node")
+		skip.CannotRunf(t, "make bench BENCH=searches runs this measurement on its own node")
 	}
 	records, err := strconv.Atoi(cmp.Or(os.Getenv("RECORDS"), "100000"))
 	s := newScene(t, 4)
@@ -221,7 +221,7 @@ func TestMeasureProxy(t *testing.T) {
 // TestMeasureSearchesGrow has ten times the records, with small vectors.
 func TestMeasureSearchesGrow(t *testing.T) {
 	if world.node == nil {
-		skip.CannotRunf(t, "make bench-requests runs this measurement on its own node")
+		skip.CannotRunf(t, "make bench BENCH=searches runs this measurement on its own node")
 	}
 	records, err := strconv.Atoi(cmp.Or(os.Getenv("RECORDS"), "100000"))
 	s := newScene(t, 4)

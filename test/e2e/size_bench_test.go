@@ -39,7 +39,7 @@ const sizedDimension, sizedDocumentBytes = 384, 100
 // so the folder LOADED keeps each loaded volume for later runs.
 func TestMeasureSizes(t *testing.T) {
 	if world.node == nil {
-		skip.CannotRunf(t, "make bench-sizes runs this measurement on its own node")
+		skip.CannotRunf(t, "make bench BENCH=sizes runs this measurement on its own node")
 	}
 	for number := range strings.FieldsSeq(cmp.Or(os.Getenv("RECORDS"), "100000 1000000")) {
 		t.Run(number, func(t *testing.T) {

@@ -36,7 +36,7 @@ func TestMeasureTraffic(t *testing.T) {
 		t.Fatalf("TRAFFIC_TIME must be a duration like 1h: %v", err)
 	}
 	if world.node == nil {
-		skip.CannotRunf(t, "make bench-traffic runs this measurement on its own node")
+		skip.CannotRunf(t, "make bench BENCH=traffic runs this measurement on its own node")
 	}
 	s := newScene(t, 1)
 	target, end, results := s.startTeam(), make(chan struct{}), make(chan traffic.Result, 1)

@@ -39,7 +39,3 @@ func Includes(l Level) bool {
 	}
 	return Level(selected) >= l
 }
-
-// Package marks the lowest level at which make builds the tests of a package. Use it in level_test.go where the tests
-// take longer to link than to run. The call does nothing: the Makefile searches for it.
-func Package(l Level) Level { return l }
