@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"go/ast"
 	"go/constant"
 	"go/types"
@@ -22,8 +21,8 @@ import (
 
 const module = "github.com/function-chroma/function-chroma/"
 
-func (t tree) load(ctx context.Context, mode packages.LoadMode, patterns ...string) ([]*packages.Package, error) {
-	loaded, err := packages.Load(&packages.Config{Context: ctx, Dir: t.source, Mode: packages.NeedName | packages.NeedTypes | mode}, patterns...)
+func (t tree) load(ctx context.Context, patterns ...string) ([]*packages.Package, error) {
+	loaded, err := packages.Load(&packages.Config{Context: ctx, Dir: t.source, Mode: packages.NeedName | packages.NeedTypes}, patterns...)
 	for _, one := range loaded {
 		for _, problem := range one.Errors {
 			err = errors.Join(err, problem)
@@ -34,11 +33,7 @@ func (t tree) load(ctx context.Context, mode packages.LoadMode, patterns ...stri
 
 // declarations adds what the Go types tell: the library, the JSON documents, the exit codes, the annotations and the labels.
 func (t tree) declarations(ctx context.Context, to surface) error {
-	patterns := []string{"./apis/...", "./plugin/api/...", "./function/...", "./" + t.firstOf("internal/exit", "plugin/exit")}
-	if answers := t.firstOf("internal/report", "agent/volume/report"); answers != "" { // Release B has it below function.
-		patterns = append(patterns, "./"+answers)
-	}
-	loaded, err := t.load(ctx, 0, patterns...)
+	loaded, err := t.load(ctx, "./apis/...", "./plugin/api/...", "./function/...", "./internal/exit")
 	if err != nil {
 		return err
 	}
@@ -97,8 +92,6 @@ func describeMeaning(to surface, path string, object types.Object) {
 	case *types.TypeName:
 		if header, _, _ := types.LookupFieldOrMethod(object.Type(), false, nil, "Header"); header != nil && ofPlugin {
 			describeJSON(to, "json "+name+" ", object.Type(), nil)
-		} else if strings.HasSuffix(path+"."+name, "/report.Volume") {
-			describeJSON(to, "agent answer Volume ", object.Type(), nil)
 		}
 	}
 }
@@ -197,45 +190,7 @@ func shortPath(of *types.Package) string {
 	return strings.Replace(strings.TrimPrefix(of.Path(), module), "k8s.io/apiextensions-api/", "k8s.io/apiextensions-apiserver/", 1)
 }
 
-// routes adds the patterns that the agent gives to a ServeMux.
-func (t tree) routes(ctx context.Context, to surface) error {
-	commands := "./agent"
-	if t.has("agent/cmd") {
-		commands = "./agent/cmd/..."
-	}
-	loaded, err := t.load(ctx, packages.NeedSyntax|packages.NeedTypesInfo, commands)
-	if err != nil {
-		return err
-	}
-	for _, one := range loaded {
-		if err := addRoutes(to, one); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func addRoutes(to surface, of *packages.Package) error {
-	info := of.TypesInfo
-	for expression := range info.Types {
-		call, is := expression.(*ast.CallExpr)
-		if !is {
-			continue
-		}
-		if callee := typeutil.StaticCallee(info, call); callee == nil || !strings.HasPrefix(callee.FullName(), "(*net/http.ServeMux).Handle") {
-			continue
-		}
-		pattern := info.Types[call.Args[0]].Value
-		if pattern == nil {
-			return fmt.Errorf("cannot record the route at %s: use a constant as its pattern", of.Fset.Position(call.Pos()))
-		}
-		to.add("agent route", constant.StringVal(pattern))
-	}
-	return nil
-}
-
-// encodesItsFields says whether a type's MarshalJSON writes the fields of its struct. TestVolumesEncodeTheirFields checks that.
+// encodesItsFields says whether a type's MarshalJSON writes the fields of its struct. TestVolumeEncodesItsFields checks that.
 func encodesItsFields(of types.Type) bool {
-	name := types.Unalias(of).String()
-	return strings.HasSuffix(name, "/report.Volume") || strings.HasSuffix(name, "/plugin/api/v1.Volume")
+	return strings.HasSuffix(types.Unalias(of).String(), "/plugin/api/v1.Volume")
 }

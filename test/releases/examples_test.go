@@ -23,40 +23,39 @@ func TestExamplesAreAcceptedUnchanged(t *testing.T) {
 		validators[kind], err = validation.New(kind)
 		must(t, err)
 	}
-	for _, release := range recorded(t, fileCommit) {
-		files, err := filepath.Glob(filepath.Join("testdata", release, folderExamples, "*.yaml"))
-		if err != nil || len(files) == 0 {
-			t.Fatalf("%s has no examples: %v", release, err)
-		}
-		for _, file := range files {
-			t.Run(release+"/"+filepath.Base(file), func(t *testing.T) {
-				checked := 0
-				for _, object := range objectsIn(t, file) {
-					kind := definition.Kind(object.GetKind())
-					if filepath.Base(file) == "claim.yaml" {
-						kind = definition.KindChromaClaim
-					}
-					if validators[kind] == nil {
-						continue
-					}
-					checked++
-					if problems := validators[kind].Validate(object.Object, nil); len(problems) > 0 {
-						t.Errorf("the API server would refuse %s: %v", object.GetName(), problems)
-					}
-					if unknown, err := validators[kind].UnknownFields(object.Object); err != nil || len(unknown) > 0 {
-						t.Errorf("the API server would drop %v of %s: %v", unknown, object.GetName(), err)
-					}
+	release := newest(t)
+	files, err := filepath.Glob(filepath.Join("testdata", release, folderExamples, "*.yaml"))
+	if err != nil || len(files) == 0 {
+		t.Fatalf("%s has no examples: %v", release, err)
+	}
+	for _, file := range files {
+		t.Run(filepath.Base(file), func(t *testing.T) {
+			checked := 0
+			for _, object := range objectsIn(t, file) {
+				kind := definition.Kind(object.GetKind())
+				if filepath.Base(file) == "claim.yaml" {
+					kind = definition.KindChromaClaim
 				}
-				if checked == 0 {
-					t.Error("the example has no kind that the definitions serve")
+				if validators[kind] == nil {
+					continue
 				}
-			})
-		}
+				checked++
+				if problems := validators[kind].Validate(object.Object, nil); len(problems) > 0 {
+					t.Errorf("the API server would refuse %s: %v", object.GetName(), problems)
+				}
+				if unknown, err := validators[kind].UnknownFields(object.Object); err != nil || len(unknown) > 0 {
+					t.Errorf("the API server would drop %v of %s: %v", unknown, object.GetName(), err)
+				}
+			}
+			if checked == 0 {
+				t.Error("the example has no kind that the definitions serve")
+			}
+		})
 	}
 }
 
 func TestInputsAreAcceptedUnchanged(t *testing.T) {
-	files, err := filepath.Glob(filepath.Join("testdata", "*", folderExamples, "settings", "*.yaml"))
+	files, err := filepath.Glob(filepath.Join("testdata", newest(t), folderExamples, "settings", "*.yaml"))
 	must(t, err)
 	checked := 0
 	for _, file := range files {

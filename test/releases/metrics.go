@@ -49,11 +49,7 @@ func (t tree) agentMetrics(ctx context.Context, to surface, volume string) (err 
 	if err := os.MkdirAll(tokens, 0o700); err != nil {
 		return err
 	}
-	flags := []string{"--tokens=" + tokens, "--proxy=" + addresses[1]}
-	if t.has("agent/continuous") {
-		flags = append(flags, "--continuous")
-	}
-	watching, err := t.agent("").watch(ctx, volume, "http://"+addresses[0], flags...)
+	watching, err := t.agent("").watch(ctx, volume, "http://"+addresses[0], "--tokens="+tokens, "--proxy="+addresses[1], "--continuous")
 	if err != nil {
 		return err
 	}
@@ -140,9 +136,6 @@ type stateLabels struct {
 // stateMetrics adds the metrics that kube-state-metrics has with the example's configuration.
 func (t tree) stateMetrics(_ context.Context, to surface) error {
 	const file = "examples/monitoring/kube-state-metrics.yaml"
-	if !t.has(file) {
-		return nil
-	}
 	values := stateValues{}
 	if err := readYAML(filepath.Join(t.source, file), &values); err != nil {
 		return err

@@ -40,32 +40,11 @@ type tree struct {
 	built string
 }
 
-// firstOf returns the first folder that the tree has, because packages have moved between releases. Empty: it has none.
-func (t tree) firstOf(folders ...string) string {
-	if i := slices.IndexFunc(folders, t.has); i >= 0 {
-		return folders[i]
-	}
-	return ""
-}
-
-func (t tree) has(path string) bool {
-	_, err := os.Stat(filepath.Join(t.source, path))
-	return err == nil
-}
-
 func (t tree) program(name string) string { return filepath.Join(t.built, name) }
-
-// programs that the tree has. The first release has no agent.
-func (t tree) programs() []string {
-	return slices.DeleteFunc([]string{programAgent, programFunction, programPlugin}, func(name string) bool { return !t.has(name) })
-}
 
 // build programs with their probes. The source stays unchanged.
 func (t tree) build(ctx context.Context, programs ...string) error {
-	probesOf := map[string][]string{programAgent: {"kong.go"}, programFunction: {"kong.go", "reasons.go"}, programPlugin: {"cobra.go"}}
-	if t.has("function/flags.go") {
-		probesOf[programFunction][0] = "pflag.go"
-	}
+	probesOf := map[string][]string{programFunction: {"pflag.go", "reasons.go"}, programPlugin: {"cobra.go"}}
 	overlay, packages := map[string]string{}, map[string]bool{}
 	for _, program := range programs {
 		packages["./"+program] = true
@@ -74,9 +53,6 @@ func (t tree) build(ctx context.Context, programs ...string) error {
 			if err != nil {
 				return err
 			}
-			reasons := t.firstOf("internal/finding", "function/reason", "function/finding")
-			text = bytes.ReplaceAll(text, []byte("internal/finding"), []byte(reasons))
-			text = bytes.ReplaceAll(text, []byte("plugin/cmd/root"), []byte(t.firstOf("plugin/cmd/root", "plugin/command")))
 			overlay[filepath.Join(t.source, program, "probe_"+probe)] = t.program(probe)
 			if err := os.WriteFile(t.program(probe), text, 0o600); err != nil {
 				return err

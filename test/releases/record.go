@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 )
 
@@ -19,7 +20,8 @@ const (
 	folderExamples = "examples"
 )
 
-// Record a commit in its subfolder of testdata, and return this folder. Other files in the folder stay unchanged.
+// Record a new release in its subfolder of testdata, and return this folder. Its surface and its examples replace those of the
+// release before it. The stored data of all releases stays.
 func Record(ctx context.Context, commit, testdata, restic string) (folder string, err error) {
 	err = withTree(ctx, commit, func(name string, released tree) error {
 		folder = filepath.Join(testdata, name)
@@ -28,13 +30,10 @@ func Record(ctx context.Context, commit, testdata, restic string) (folder string
 	if err != nil {
 		return "", err
 	}
-	name := filepath.Base(folder)
-	// In these releases the example is a copy from Vald's documentation. The surface has its fields.
-	if name == A || name == B {
-		if err := os.Remove(filepath.Join(folder, folderExamples, "vald-single.yaml")); err != nil {
-			return "", err
-		}
+	if err := removeOtherPromises(folder); err != nil {
+		return "", err
 	}
+	name := filepath.Base(folder)
 	log := exec.CommandContext(ctx, "git", "log", "-1", "--format=%cd %H", "--date=format-local:%Y-%m-%dT%H:%M:%SZ", name, "--")
 	log.Env = append(os.Environ(), "TZ=UTC")
 	line, err := output(log)
@@ -42,6 +41,17 @@ func Record(ctx context.Context, commit, testdata, restic string) (folder string
 		return "", err
 	}
 	return folder, os.WriteFile(filepath.Join(folder, fileCommit), []byte(line), 0o644)
+}
+
+// removeOtherPromises removes the surface and the examples from the folders beside that of the newest release.
+func removeOtherPromises(newest string) error {
+	surfaces, err := filepath.Glob(filepath.Join(filepath.Dir(newest), "*", fileSurface))
+	for _, file := range surfaces {
+		if other := filepath.Dir(file); other != newest {
+			err = errors.Join(err, os.Remove(file), os.RemoveAll(filepath.Join(other, folderExamples)))
+		}
+	}
+	return err
 }
 
 // withTree unpacks a commit, and removes it after its use.
@@ -67,7 +77,7 @@ func withTree(ctx context.Context, commit string, use func(name string, released
 }
 
 func (t tree) record(ctx context.Context, folder, restic string) error {
-	if err := t.build(ctx, t.programs()...); err != nil {
+	if err := t.build(ctx, programAgent, programFunction, programPlugin); err != nil {
 		return err
 	}
 	examples := filepath.Join(folder, folderExamples)
@@ -80,22 +90,23 @@ func (t tree) record(ctx context.Context, folder, restic string) error {
 		return err
 	}
 	stored := data(filepath.Join(t.built, "data"))
-	if t.has(programAgent) {
-		if err := stored.record(ctx, t.agent(restic)); err != nil {
-			return err
-		}
-		if err := stored.pack(ctx, filepath.Join(folder, fileData)); err != nil {
-			return err
-		}
+	if err := stored.record(ctx, t.agent(restic)); err != nil {
+		return err
 	}
-	if t.has("agent/continuous") {
-		if err := t.recordSteps(ctx, folder, restic); err != nil {
-			return err
-		}
+	if err := stored.pack(ctx, filepath.Join(folder, fileData)); err != nil {
+		return err
+	}
+	if err := t.recordSteps(ctx, folder, restic); err != nil {
+		return err
 	}
 	offered, err := t.surface(ctx, stored.volume())
 	if err != nil {
 		return err
 	}
-	return os.WriteFile(filepath.Join(folder, fileSurface), []byte(strings.Join(offered.lines(), "\n")+"\n"), 0o644)
+	pages, err := t.manual()
+	if err != nil {
+		return err
+	}
+	promised := slices.DeleteFunc(offered.lines(), func(line string) bool { return !pages.shows(line) })
+	return os.WriteFile(filepath.Join(folder, fileSurface), []byte(strings.Join(promised, "\n")+"\n"), 0o644)
 }

@@ -12,7 +12,7 @@ import (
 	"strings"
 )
 
-// The releases without a tag, as docs/reference/upgrade-notes.md names them.
+// The releases without a tag, the oldest first.
 const (
 	A = "3e111a46"
 	B = "8ec12a0e"

@@ -4,6 +4,9 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -49,12 +52,9 @@ func (s surface) broken(now surface) []string {
 // surface of a tree whose programs are built. The agent has all its metrics only beside a volume with a backup.
 func (t tree) surface(ctx context.Context, volume string) (surface, error) {
 	found := surface{}
-	extractors := []func(context.Context, surface) error{t.probed, t.definitions, t.declarations, t.functionMetrics, t.stateMetrics}
-	if t.has(programAgent) {
-		extractors = append(extractors, t.routes, func(ctx context.Context, to surface) error { return t.agentMetrics(ctx, to, volume) })
-	}
-	if t.has("agent/gateway") {
-		extractors = append(extractors, t.gatewayMetrics)
+	extractors := []func(context.Context, surface) error{
+		t.probed, t.definitions, t.declarations, t.targets, t.functionMetrics, t.stateMetrics, t.gatewayMetrics,
+		func(ctx context.Context, to surface) error { return t.agentMetrics(ctx, to, volume) },
 	}
 	for _, extract := range extractors {
 		if err := extract(ctx, found); err != nil {
@@ -65,7 +65,7 @@ func (t tree) surface(ctx context.Context, volume string) (surface, error) {
 }
 
 func (t tree) probed(ctx context.Context, to surface) error {
-	for _, program := range t.programs() {
+	for _, program := range []string{programFunction, programPlugin} {
 		commands, err := t.probe(ctx, program, "commands")
 		if err != nil {
 			return err
@@ -75,4 +75,24 @@ func (t tree) probed(ctx context.Context, to surface) error {
 	reasons, err := t.probe(ctx, programFunction, "reasons")
 	to.addText(reasons)
 	return err
+}
+
+var ruleOfMake = regexp.MustCompile(`(?m)^([a-z][a-z0-9-]*):( |$)`)
+
+// targets adds those of make.
+func (t tree) targets(_ context.Context, to surface) error {
+	included, err := filepath.Glob(filepath.Join(t.source, "*", "*.mk"))
+	if err != nil {
+		return err
+	}
+	for _, file := range append(included, filepath.Join(t.source, "Makefile")) {
+		text, err := os.ReadFile(file)
+		if err != nil {
+			return err
+		}
+		for _, rule := range ruleOfMake.FindAllStringSubmatch(string(text), -1) {
+			to.add("make", rule[1])
+		}
+	}
+	return nil
 }

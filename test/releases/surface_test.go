@@ -1,11 +1,9 @@
 package releases
 
 import (
-	"fmt"
+	"io/fs"
 	"os"
-	"os/exec"
-	"regexp"
-	"slices"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -15,160 +13,97 @@ import (
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
-const fileDifferences = "testdata/differences.yaml"
-
-// A difference in which two releases contradict each other. The current code has the form of the newer one.
-type difference struct {
-	Why string `json:"why"`
-	// Lines of the older surface. A * stands for any text.
-	Lines []string `json:"lines"`
-	// Undocumented lines are in no manual for users, so they can be those of the newest release.
-	Undocumented bool `json:"undocumented"`
-}
-
-// A release with its surface.
-type release struct {
-	name    string
-	offered surface
-}
-
-func patternOf(line string) *regexp.Regexp {
-	return regexp.MustCompile("^" + strings.ReplaceAll(regexp.QuoteMeta(line), `\*`, ".*") + "$")
-}
-
-// A verdict about the current surface.
-type verdict struct {
-	// Broken promises, as RELEASE: LINE.
-	Broken []string
-	// Mistakes in the differences.
-	Mistakes []string
-}
-
-// judge the current surface. The last release is the newest.
-func judge(releases []release, differences []difference, now surface) (found verdict) {
-	broken := make([][]string, len(releases))
-	for i, one := range releases {
-		broken[i] = one.offered.broken(now)
-	}
-	newest := releases[len(releases)-1]
-	ofNewest, excused := broken[len(releases)-1], map[string]bool{}
-	for _, one := range differences {
-		for _, line := range one.Lines {
-			pattern := patternOf(line)
-			matched := slices.DeleteFunc(slices.Concat(broken...), func(line string) bool { return !pattern.MatchString(line) })
-			switch {
-			case one.Why == "":
-				found.Mistakes = append(found.Mistakes, fmt.Sprintf("%q has no reason: add why", line))
-			case len(matched) == 0:
-				found.Mistakes = append(found.Mistakes, fmt.Sprintf("%q excuses nothing: remove it", line))
-			case !one.Undocumented && slices.ContainsFunc(ofNewest, pattern.MatchString):
-				found.Mistakes = append(found.Mistakes, fmt.Sprintf("%q excuses a line of the newest release, %s: restore what it offered", line, newest.name))
-			default:
-				for _, line := range matched {
-					excused[line] = true
-				}
-			}
-		}
-	}
-	for i, one := range releases {
-		for _, line := range broken[i] {
-			if !excused[line] {
-				found.Broken = append(found.Broken, one.name+": "+line)
-			}
-		}
-	}
-	return found
-}
-
 func surfaceOf(text string) surface {
 	found := surface{}
 	found.addText(text)
 	return found
 }
 
+// newest release. Only it has a surface and examples.
+func newest(t *testing.T) string {
+	t.Helper()
+	all := recorded(t, fileCommit)
+	return all[len(all)-1]
+}
+
 func TestSurface(t *testing.T) {
 	t.Parallel()
 	skip.Below(t, level.Merge)
 	must(t, current(t).build(t.Context(), programFunction, programPlugin))
-	withData := recorded(t, fileData)
-	stored, _ := dataOf(t, withData[len(withData)-1])
+	stored, _ := dataOf(t, newest(t))
 	now, err := current(t).surface(t.Context(), stored.volume())
 	must(t, err)
-	var releases []release
-	for _, name := range recorded(t, fileCommit) {
-		releases = append(releases, release{name, surfaceOf(textOf(t, name, fileSurface))})
+	if broken := surfaceOf(textOf(t, newest(t), fileSurface)).broken(now); len(broken) > 0 {
+		t.Errorf("The manual of %s shows these lines, and the current code lacks them. A line with %q is a new requirement.\n"+
+			"Restore what the release offered. Do not edit %s.\n%s", newest(t), strings.TrimSpace(requires), fileSurface, strings.Join(broken, "\n"))
 	}
-	var differences []difference
-	must(t, readYAML(fileDifferences, &differences))
-
-	found := judge(releases, differences, now)
-	if len(found.Broken) > 0 {
-		t.Errorf("Releases offered these lines, and the current code does not. A line with %q is a requirement that the release did not have.\n"+
-			"Restore each one, and mark an old name as deprecated or hidden. Do not edit %s. Only if two releases contradict each other, "+
-			"add the older line to %s.\n%s", strings.TrimSpace(requires), fileSurface, fileDifferences, strings.Join(found.Broken, "\n"))
-	}
-	for _, mistake := range found.Mistakes {
-		t.Errorf("%s: %s", fileDifferences, mistake)
-	}
-
-	t.Run("ExplainKnowsOldNames", func(t *testing.T) {
-		t.Parallel()
-		names := map[string]bool{}
-		for _, one := range releases {
-			for _, line := range one.offered.broken(now) {
-				if words := strings.Fields(line); words[0] == "reason" || words[0] == "condition" {
-					names[words[1]] = true
-				}
-			}
-		}
-		for name := range names {
-			explain := exec.CommandContext(t.Context(), current(t).program(programPlugin), "explain", name, "--kubeconfig="+os.DevNull)
-			if text, err := output(explain); err != nil || strings.TrimSpace(text) == "" {
-				t.Errorf("kubectl chroma explain must know %s, which a release reported: %v", name, err)
-			}
-		}
-	})
 }
 
-func TestJudge(t *testing.T) {
-	const newest = "plugin status\nplugin status --output string\nplugin status requires --name\nreason PVCLost\n"
-	releases := []release{{"old", surfaceOf("plugin status\nreason ClaimLost\n")}, {"new", surfaceOf(newest)}}
-	renamed := difference{Why: "Renamed.", Lines: []string{"reason Claim*", "plugin status requires --name"}}
-	with := func(line string) []difference {
-		return []difference{renamed, {Why: "Unwanted.", Lines: []string{line}}}
-	}
+func TestBroken(t *testing.T) {
+	const released = "plugin status\nplugin status --output string\nplugin status requires --name\nreason PVCLost\n"
 	cases := map[string]struct {
-		now         string
-		differences []difference
-		want        verdict
+		now  string
+		want []string
 	}{
-		"Unchanged":  {newest, []difference{renamed}, verdict{}},
-		"Added":      {newest + "plugin wake\nplugin wake requires --name", []difference{renamed}, verdict{}},
-		"NotExcused": {newest, nil, verdict{Broken: []string{"old: plugin status requires --name", "old: reason ClaimLost"}}},
-		"OtherType": {
-			strings.Replace(newest, "string", "bool", 1), []difference{renamed}, verdict{Broken: []string{"new: plugin status --output string"}},
-		},
-		"NewRequirement": {
-			newest + "plugin status requires --output", []difference{renamed},
-			verdict{Broken: []string{"old: plugin status requires --output", "new: plugin status requires --output"}},
-		},
-		"FewerRequirements": {
-			strings.Replace(newest, "plugin status requires --name\n", "", 1), []difference{{Why: "Renamed.", Lines: []string{"reason ClaimLost"}}}, verdict{},
-		},
-		"NeedlessExcuse": {newest, with("plugin status"), verdict{Mistakes: []string{`"plugin status" excuses nothing: remove it`}}},
-		"ExcuseOfNewest": {strings.Replace(newest, "reason PVCLost\n", "", 1), with("reason *"), verdict{
-			Broken:   []string{"new: reason PVCLost"},
-			Mistakes: []string{`"reason *" excuses a line of the newest release, new: restore what it offered`},
-		}},
-		"ExcuseWithoutReason": {newest, []difference{renamed, {Lines: []string{"reason ClaimLost"}}}, verdict{
-			Mistakes: []string{`"reason ClaimLost" has no reason: add why`},
-		}},
+		"Unchanged":         {released, nil},
+		"Added":             {released + "plugin wake\nplugin wake requires --name", nil},
+		"Removed":           {strings.Replace(released, "reason PVCLost\n", "", 1), []string{"reason PVCLost"}},
+		"OtherType":         {strings.Replace(released, "string", "bool", 1), []string{"plugin status --output string"}},
+		"NewRequirement":    {released + "plugin status requires --output", []string{"plugin status requires --output"}},
+		"FewerRequirements": {strings.Replace(released, "plugin status requires --name\n", "", 1), nil},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			if diff := cmp.Diff(tc.want, judge(releases, tc.differences, surfaceOf(tc.now))); diff != "" {
-				t.Errorf("judge(...): -want, +got:\n%s", diff)
+			if diff := cmp.Diff(tc.want, surfaceOf(released).broken(surfaceOf(tc.now))); diff != "" {
+				t.Errorf("broken(...): -want, +got:\n%s", diff)
 			}
 		})
+	}
+}
+
+func TestManualShows(t *testing.T) {
+	pages := manual{
+		"README.md":         "Run `make up`, which can make bench marks.\n\n    make package push VERSION=1\n",
+		"docs/guides/ci.md": "Run `make lint`. Start it with --insecure, and set CHROMA_INPUT. Watch PVCLost.",
+		"docs/reference/commands/kubectl_chroma.md":               "",
+		"docs/reference/commands/kubectl_chroma_upgrade_apply.md": "Unlike --force, it asks.\n      --image string\n  -y, --yes[=true|false]\n",
+	}
+	for line, want := range map[string]bool{
+		"plugin upgrade apply":                  true,
+		"plugin upgrade apply --yes is -y":      true,
+		"plugin upgrade apply requires --image": true,
+		"plugin upgrade apply --force bool":     false,
+		"plugin tree":                           false,
+		"plugin --as string":                    true,
+		"function --insecure bool":              true,
+		"function --input is $CHROMA_INPUT":     true,
+		"function --input string":               false,
+		"reason PVCLost of ServerReady":         true,
+		"reason PVC":                            false,
+		"make up":                               true,
+		"make push":                             true,
+		"make bench":                            false,
+		"make lint":                             false,
+		"field Chroma/v1alpha1 .spec object":    true,
+	} {
+		if got := pages.shows(line); got != want {
+			t.Errorf("shows(%q): want %t, got %t", line, want, got)
+		}
+	}
+}
+
+func TestNewReleaseReplacesPromises(t *testing.T) {
+	testdata := t.TempDir()
+	for _, release := range []string{"old", "new"} {
+		must(t, os.MkdirAll(filepath.Join(testdata, release, folderExamples), 0o700))
+		for _, file := range []string{fileSurface, fileData} {
+			must(t, os.WriteFile(filepath.Join(testdata, release, file), nil, 0o600))
+		}
+	}
+	must(t, removeOtherPromises(filepath.Join(testdata, "new")))
+	left, err := fs.Glob(os.DirFS(testdata), "*/*")
+	must(t, err)
+	if diff := cmp.Diff([]string{"new/data.tar.gz", "new/examples", "new/surface.txt", "old/data.tar.gz"}, left); diff != "" {
+		t.Errorf("files: -want, +got:\n%s", diff)
 	}
 }

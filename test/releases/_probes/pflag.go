@@ -8,7 +8,6 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// The function has the lines of the probe for kong, which it used before.
 func init() {
 	if os.Getenv("PRINT_SURFACE") != "commands" {
 		return
