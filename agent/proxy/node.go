@@ -12,6 +12,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/proxy/harm"
 	"github.com/function-chroma/function-chroma/agent/proxy/overlap"
 	"github.com/function-chroma/function-chroma/agent/proxy/room"
+	"github.com/function-chroma/function-chroma/agent/volume/brake"
 	"github.com/function-chroma/function-chroma/internal/token"
 )
 
@@ -26,6 +27,8 @@ type Node struct {
 	Commits *commit.Transport
 	// Room is made for the writes that the brake refuses. It can be nil.
 	Room room.Maker
+	// RefusalOfDrop returns the message for a deletion that the volume has no room for. It can be nil.
+	RefusalOfDrop func(context.Context, brake.Drop) string
 	// Searcher for filters with few matches. It can be nil.
 	Searcher *exact.Searcher
 }
@@ -49,7 +52,7 @@ func New(server *url.URL, node Node, observers ...func(Request)) http.Handler {
 		transport = node.Searcher.Before(transport, searchedBy)
 	}
 	return newProxy(server, backend{
-		kind: harm.SingleNode, transport: transport, refusal: refusal,
+		kind: harm.SingleNode, transport: transport, refusal: refusal, refusalOfDrop: node.RefusalOfDrop,
 		find: func(token.Scope) FindOwners { return node.Owners },
 	}, node.Tokens, observers)
 }

@@ -5,6 +5,7 @@ package proxy
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -19,6 +20,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/provision"
 	"github.com/function-chroma/function-chroma/agent/proxy/cors"
 	"github.com/function-chroma/function-chroma/agent/proxy/harm"
+	"github.com/function-chroma/function-chroma/agent/volume/brake"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/token"
 )
@@ -42,6 +44,8 @@ type backend struct {
 	find func(expected token.Scope) FindOwners
 	// refusal returns the fault.Error that a write would get now, or nil.
 	refusal func() error
+	// refusalOfDrop returns the message for a deletion that the volume has no room for. It can be nil.
+	refusalOfDrop func(context.Context, brake.Drop) string
 }
 
 func newProxy(server *url.URL, to backend, tokens *Tokens, observers []func(Request)) http.Handler {
@@ -114,6 +118,7 @@ func (p handler) serve(response http.ResponseWriter, request *http.Request, clie
 		p.serveCreation(response, request)
 	case called.name == "get_user_identity" && client.Limited():
 		p.replacing(http.StatusOK, http.StatusOK, identityOf(client)).ServeHTTP(response, request)
+	case p.refusesDrop(response, request, called):
 	case called.name == "delete_database", called.name == "reset":
 		defer p.owners.forget(called.scope)
 		fallthrough
@@ -146,6 +151,23 @@ func (p handler) serveCreation(response http.ResponseWriter, request *http.Reque
 		return
 	}
 	p.forward.ServeHTTP(response, request)
+}
+
+// refusesDrop answers the deletion of a collection or a database itself, if that deletion would fill the disk.
+func (p handler) refusesDrop(response http.ResponseWriter, request *http.Request, called call) bool {
+	if called.effect != Deletes || p.refusalOfDrop == nil || p.refusal() != nil { // A fault has the better message.
+		return false
+	}
+	name, err := url.PathUnescape(called.collection)
+	if err != nil {
+		return false
+	}
+	drop := brake.Drop{Tenant: called.scope.Tenant, Database: called.scope.Database, Collection: name}
+	message := p.refusalOfDrop(request.Context(), drop)
+	if message != "" {
+		Refuse(response, http.StatusInsufficientStorage, message)
+	}
+	return message != ""
 }
 
 // replacing forwards a request, and replaces a response with one status. The server's headers for browsers stay.

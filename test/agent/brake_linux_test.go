@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/function-chroma/function-chroma/agent/volume/brake"
+	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
@@ -274,4 +275,48 @@ func TestHistoryGivesWayToWrites(t *testing.T) {
 			f.wantReadsAndDeletions()
 		})
 	}
+}
+
+// Chroma deletes a collection in one transaction, which writes much of the collection into the WAL.
+func TestDropFillsNoVolume(t *testing.T) {
+	t.Parallel()
+	skip.Below(t, level.Merge)
+	const megabytes, free, batch, records = 4 * tinyVolume, 8 << 20, 100, 2000
+	f, random := startTiny(t, version, megabytes), rand.New(rand.NewPCG(1, 1))
+	books, err := f.chroma.CreateCollection(t.Context(), client.Collection{Name: "books"})
+	must(t, err)
+	for first := 0; first < records; first += batch {
+		added := client.Records{IDs: numbered(first, batch)}
+		for i := range batch {
+			words := make([]string, 300)
+			for w := range words {
+				words[w] = strconv.FormatInt(random.Int64N(1<<24), 36)
+			}
+			added.Embeddings = append(added.Embeddings, vectorOf(first+i))
+			added.Documents = append(added.Documents, new(strings.Join(words, " ")))
+		}
+		must(t, f.chroma.Add(t.Context(), books.ID, added))
+	}
+	f.restart()
+	disk, err := filesystem.Read(f.folder)
+	must(t, err)
+	neighbour := filepath.Join(f.folder, "other")
+	must(t, os.WriteFile(neighbour, make([]byte, int(disk.Free)-free), 0o600))
+
+	drop := func(path string) error { return f.chroma.Call(t.Context(), http.MethodDelete, path, nil, nil) }
+	for _, path := range []string{pathOfCollections + "/books", pathOfDatabases + "/default_database"} {
+		wantRefusal(t, drop(path), http.StatusInsufficientStorage, brake.MessageForDrop(f.folder))
+	}
+	if got, err := f.chroma.Count(t.Context(), books.ID); err != nil || got != records {
+		t.Errorf("want %d records after the refusals, got %d: %v", records, got, err)
+	}
+	collections, err := f.chroma.Collections(t.Context())
+	must(t, err)
+	for _, small := range collections {
+		if small.ID != books.ID { // It has a third of the records, but they are short.
+			must(t, drop(pathOfCollections+"/"+small.Name))
+		}
+	}
+	must(t, os.Remove(neighbour))
+	must(t, drop(pathOfCollections+"/books"))
 }

@@ -184,7 +184,7 @@ func (s *sidecar) serveClients(
 	}
 	logged := proxy.Log(slog.New(slog.NewJSONHandler(out, nil)))
 	handler := s.unlessLost(s.server, proxy.New(s.server, proxy.Node{
-		Tokens: s.tokens, Commits: s.commits, Room: room, Searcher: s.searcher,
+		Tokens: s.tokens, Commits: s.commits, Room: room, RefusalOfDrop: room.RefusalOf, Searcher: s.searcher,
 		Owners: func(ctx context.Context, id string, found func(id, tenant, database string)) error {
 			return chromadb.Owners(ctx, s.Folder, id, found)
 		},
@@ -192,10 +192,9 @@ func (s *sidecar) serveClients(
 	}, logged, s.requests.Observe))
 	clients.Go(func() {
 		defer searched.close()
-		if s.ExactSearch { // With the agent's small heap, the garbage collector would run after every few searches.
-			ballast := make([]byte, 32<<20)
-			defer runtime.KeepAlive(ballast)
-		}
+		// With the agent's small heap, the garbage collector would run after every few searches. Nothing touches this memory.
+		ballast := make([]byte, 32<<20)
+		defer runtime.KeepAlive(ballast)
 		if err := (proxy.Server{Certificate: s.Certificate}).Serve(ctx, listener, handler); err != nil {
 			fmt.Fprintln(out, err)
 		}

@@ -65,7 +65,10 @@ const (
 	// rewriteGrowth is what changing all records writes, as a multiple of their tables. Even a deletion first enlarges
 	// the full-text index.
 	rewriteGrowth = 1.3
-	// If that fits into safePart of the free space, a request may change any number of records.
+	// dropGrowth is what deleting a collection writes at most, as a multiple of its part of the tables. It shares pages
+	// with other collections. It never writes more than all tables.
+	dropGrowth = 1.6
+	// If a rewrite fits into safePart of the free space, a request may change any number of records.
 	safePart = 0.8
 	// Otherwise requestsAtOnce must fit, because a second request can begin before the Guard has seen the first.
 	requestsAtOnce = 2

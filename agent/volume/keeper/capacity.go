@@ -107,6 +107,7 @@ func (g *Gauge) lookFor(ctx context.Context, waiting brake.Demand) (_ brake.Reme
 		return brake.NoRemedy, err
 	}
 	if !s.MayAddTables() || s.Migration.Pending || loss.IsMarked(g.Folder) {
+		g.hasNoBrake.Store(!s.MayAddTables())
 		return brake.NoRemedy, nil
 	}
 	if g.looked.IsZero() { // The first look can take longer than the server's start.
