@@ -23,12 +23,15 @@ type Error struct {
 	Sent bool
 }
 
-// HTTPStatus of the answer.
+// HTTPStatus of the answer. The manual promises that a request with the status 503 has changed nothing.
 func (e Error) HTTPStatus() int {
-	if e.Cause == v1alpha1.FaultWriteLock || e.Cause == v1alpha1.FaultNoAnswer {
-		return http.StatusServiceUnavailable
+	switch {
+	case e.Cause != v1alpha1.FaultWriteLock && e.Cause != v1alpha1.FaultNoAnswer:
+		return http.StatusInsufficientStorage
+	case e.Sent:
+		return http.StatusBadGateway
 	}
-	return http.StatusInsufficientStorage
+	return http.StatusServiceUnavailable
 }
 
 func (e Error) Error() string {
