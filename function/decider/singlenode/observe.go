@@ -182,6 +182,7 @@ func (w *world) readPod(object *unstructured.Unstructured) (err error) {
 		return err
 	}
 	w.pod.readReports()
+	w.pod.recallLostReport(w.memory)
 	if _, managed := previous.Manager(object); !managed {
 		return nil
 	}

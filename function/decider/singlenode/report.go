@@ -105,6 +105,16 @@ func (p *serverPod) readReports() {
 	}
 }
 
+// recallLostReport from the status. The kubelet's garbage collection can remove an ended container together with its
+// message, and the report of the start would then count again.
+func (p *serverPod) recallLostReport(remembered memory) {
+	status := protocol.ContainerStatus(*p.Pod, objects.Report)
+	isLost := status.RestartCount > 0 && protocol.Terminated(status) == nil
+	if isLost && remembered.pod.uid == p.UID && remembered.volume != nil {
+		p.report = remembered.volume.DeepCopy()
+	}
+}
+
 // reportAfter withdraws the promise of a report if the Pod runs another product or a version of an unknown data format,
 // and the agent expected another version.
 func (p *serverPod) reportAfter(e edit) *chroma.VolumeStatus {

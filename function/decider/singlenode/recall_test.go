@@ -1,0 +1,41 @@
+package singlenode
+
+import (
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/decider/singlenode/objects"
+)
+
+func TestLostReportIsRecalled(t *testing.T) {
+	intact := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: `{"state":"Intact"}`}}
+	for name, tc := range map[string]struct {
+		report     corev1.ContainerStatus
+		remembered types.UID
+		want       chroma.VolumeState
+	}{
+		"MessageIsLost": {corev1.ContainerStatus{RestartCount: 1}, "pod", chroma.VolumeServerStalled},
+		"NewMessage":    {corev1.ContainerStatus{RestartCount: 2, LastTerminationState: intact}, "pod", chroma.VolumeIntact},
+		"NeverReported": {corev1.ContainerStatus{}, "pod", chroma.VolumeIntact},
+		"OtherPod":      {corev1.ContainerStatus{RestartCount: 1}, "earlier", chroma.VolumeIntact},
+	} {
+		t.Run(name, func(t *testing.T) {
+			tc.report.Name = objects.Report
+			pod := &serverPod{Pod: &corev1.Pod{UID: "pod", Status: corev1.PodStatus{
+				InitContainerStatuses: []corev1.ContainerStatus{{Name: objects.Prepare, State: intact}},
+				ContainerStatuses:     []corev1.ContainerStatus{tc.report},
+			}}}
+			pod.readReports()
+			pod.recallLostReport(memory{
+				pod: rememberedPod{uid: tc.remembered}, volume: &chroma.VolumeStatus{State: chroma.VolumeServerStalled},
+			})
+			if diff := cmp.Diff(tc.want, pod.report.State); diff != "" {
+				t.Errorf("-want, +got:\n%s", diff)
+			}
+		})
+	}
+}
