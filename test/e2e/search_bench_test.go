@@ -204,12 +204,15 @@ func TestMeasureProxy(t *testing.T) {
 	records, err := strconv.Atoi(cmp.Or(os.Getenv("RECORDS"), "100000"))
 	s := newScene(t, 2)
 	s.must(err)
+	s.apply(manifest("shortest", "1.5.9", nil))
+	s.waitReady("shortest", "1.5.9") // Later, Crossplane could choose the second Composition for it.
 	bare := s.copyComposition("chromas."+chroma.Group, "bare", fields{"agent": fields{"mode": "Disabled"}})
 	s.apply(manifest("alone", "1.5.9", func(spec map[string]any) { spec["crossplane"] = fields{"compositionRef": fields{"name": bare}} }))
-	s.apply(manifest("shortest", "1.5.9", nil))
 	s.waitReady("alone", "1.5.9")
-	s.waitReady("shortest", "1.5.9")
 	both := [2]contestant{s.contestant("alone"), s.contestant("shortest")}
+	if both[0].processes[1] != 0 || both[1].processes[1] == 0 {
+		t.Fatal("want an agent in the Pod of the shortest manifest only")
+	}
 	for _, c := range []corpus{{"small", 500, 384}, {"large", records, 384}} {
 		for _, one := range both {
 			c.load(s, one.Client)
@@ -251,7 +254,10 @@ func (s *scene) compareSearches(name string, all []corpus, measure func(tuning s
 		collection.load(s, s.contestant(alone).Client)
 	}
 	for i, tuning := range []string{"Standard", "LargeCollection"} {
-		apply(exact, tuning, fields{"exactSearch": true, "access": fields{"tokensSecret": fields{"name": "tokens"}}})
+		apply(exact, tuning, fields{
+			"exactSearch": true, "access": fields{"tokensSecret": fields{"name": "tokens"}},
+			"crossplane": fields{"compositionRef": fields{"name": "chromas." + chroma.Group}},
+		})
 		s.whileStopped(exact, func() {
 			if i == 0 {
 				s.whileStopped(alone, func() {
@@ -275,7 +281,7 @@ func (s *scene) contestant(name string) contestant {
 	uid := string(s.pod(name).UID)
 	processes := []int{s.processWith(uid, "/usr/local/bin/chroma").PID, 0}
 	if objects.AgentOf(s.pod(name)) != nil {
-		processes[1] = s.processWith(uid, "--folder=/data").PID
+		processes[1] = s.processWith(uid, "watch").PID
 	}
 	return contestant{
 		Client:    client.NewVia("http://"+net.JoinHostPort(address, strconv.Itoa(workload.Port)), via),
