@@ -44,7 +44,7 @@ func (w *world) refuseContainers(refused func(name, cpu string) bool) {
 
 // TestAgentGetsWhatNamespaceAffords beside a server with 1 CPU. The Pod of a backup has the same limits as the server.
 func TestAgentGetsWhatNamespaceAffords(t *testing.T) {
-	skip.Below(t, level.All)
+	skip.Below(t, level.Merge)
 	rule := func(object *unstructured.Unstructured, spec map[string]any) func(*world) {
 		object.Object["spec"] = spec
 		return func(w *world) { w.apply(object) }
@@ -57,6 +57,17 @@ func TestAgentGetsWhatNamespaceAffords(t *testing.T) {
 	}
 	policy := func(refused func(name, cpu string) bool) func(*world) {
 		return func(w *world) { w.refuseContainers(refused) }
+	}
+	refusals := func(count int, message string) func(*world) {
+		return func(w *world) {
+			w.Admit(func(request *store.Request) error {
+				if request.Key.GVK != kindPod || request.Before != nil || count == 0 {
+					return nil
+				}
+				count--
+				return store.NewForbidden(request.Key, message)
+			})
+		}
 	}
 	const needed, report = "watch 100m 64Mi", "report 50m 32Mi"
 	full, half := []string{"watch 1 256Mi", report}, []string{"watch 500m 128Mi", report}
@@ -94,12 +105,21 @@ func TestAgentGetsWhatNamespaceAffords(t *testing.T) {
 			rules: func(w *world) { limitRange("min", "memory", "64Mi")(w); quota("1100m")(w) },
 		},
 		"Policy": {
-			reason: "A policy refuses only the higher limit.", spec: plain, want: []string{needed},
-			rules: policy(func(name, cpu string) bool { return name == objects.Watch && cpu != "100m" }),
+			reason: "A policy refuses only the higher limit.", spec: plain, want: shared,
+			rules: policy(func(name, cpu string) bool { return name == objects.Watch && cpu == "1" }),
+		},
+		"PolicyOfContainers": {
+			reason: "A policy refuses only the third container.", spec: plain, want: []string{needed},
+			rules: policy(func(name, _ string) bool { return name == objects.Report }),
 		},
 		"AccessPolicy": {
-			reason: "A policy refuses only the third container.", spec: withAccess, want: []string{needed},
+			reason: "The proxy keeps its limits.", spec: withAccess, want: full[:1],
 			rules: policy(func(name, _ string) bool { return name == objects.Report }),
+		},
+		"OneRefusal": {reason: "It can be temporary.", spec: plain, want: full, rules: refusals(1, "denied request")},
+		"WebhookIsDown": {
+			reason: "No size would help.", spec: plain, want: full,
+			rules: refusals(6, `Internal error occurred: failed calling webhook "pods.example.com": context deadline exceeded`),
 		},
 	}
 	for name, tc := range cases {

@@ -89,13 +89,8 @@ func (a assessment) planAgent(next versioning.Candidate) (agentPlan, chroma.Retr
 	switch {
 	case without != "":
 		return agentPlan{}, a.agentFailed(agent.Image, without)
-	case refusals == 1 && a.chroma.Spec.Access != nil: // This Pod gets further tries, so one refusal costs no limits.
-		agent.Resources = agent.ProxyResources
-		return agent, chroma.Retry{}
-	case refusals > 0: // A policy can refuse only the larger agent.
-		return agent, chroma.Retry{}
 	}
-	return a.enlarged(next, agent), chroma.Retry{}
+	return a.sized(next, agent, refusals), chroma.Retry{}
 }
 
 // refusesAgent says which quota or LimitRange refuses a Pod only because of the agent.

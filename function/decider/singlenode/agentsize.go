@@ -1,6 +1,7 @@
 package singlenode
 
 import (
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -12,9 +13,32 @@ import (
 // The agent works better with more than it needs: higher limits for the proxy and for backups, and a container that
 // reports. A Pod gets these only if its namespace affords them, so that they never cost a Pod its agent.
 
-// enlarged returns the agent with the best size that the namespace affords. If no size fits beside the Pods of the
-// backups, the agent stays as it is needed.
-func (a assessment) enlarged(next versioning.Candidate, needed agentPlan) agentPlan {
+// A policy that the function cannot read can refuse a higher limit, or a third container. But a refusal can also be
+// temporary, and a Pod keeps its size for life. So the best size gets two tries.
+const (
+	// refusalsBeforeSmallest size with the container report, and refusalsBeforeNoReport.
+	refusalsBeforeSmallest int32 = 2
+	refusalsBeforeNoReport int32 = 3
+)
+
+// sized returns the agent for the next try after some refusals. If no size fits beside the Pods of the backups, the
+// agent stays as it is needed.
+func (a assessment) sized(next versioning.Candidate, needed agentPlan, refusals int32) agentPlan {
+	best, smallest := a.affordedSizes(next, needed)
+	switch {
+	case refusals < refusalsBeforeSmallest:
+		return best
+	case refusals < refusalsBeforeNoReport:
+		return smallest
+	case a.chroma.Spec.Access != nil: // This try repeats until the refusals end, also if they have another cause.
+		best.report = nil
+		return best
+	}
+	return needed
+}
+
+// affordedSizes returns the best and the smallest size of the agent that the namespace affords.
+func (a assessment) affordedSizes(next versioning.Candidate, needed agentPlan) (best, smallest agentPlan) {
 	templateOf := func(agent agentPlan) corev1.PodTemplateSpec { return a.podTemplate(podPlan{next: &next, agent: agent}) }
 	awaited := a.podsOfBackups(templateOf(needed))
 	var fitting []agentPlan
@@ -26,17 +50,17 @@ func (a assessment) enlarged(next versioning.Candidate, needed agentPlan) agentP
 		}
 	}
 	if len(fitting) == 0 {
-		return needed
+		return needed, needed
 	}
-	smallest := fitting[len(fitting)-1]
+	smallest = fitting[len(fitting)-1]
 	for _, agent := range fitting {
 		// A quota for a Chroma with tokens has always had to include the largest proxy, so it takes no room from others.
 		if a.chroma.Spec.Access != nil ||
 			a.rules.Affords(templateOf(agent), templateOf(smallest), a.pod.object(), awaited...) {
-			return agent
+			return agent, smallest
 		}
 	}
-	return smallest
+	return smallest, smallest
 }
 
 // podsOfBackups returns the Pods that need room in a quota beside that of the server.
@@ -51,22 +75,21 @@ func (a assessment) podsOfBackups(pod corev1.PodTemplateSpec) (awaited []corev1.
 	return awaited
 }
 
-// refusalsOfLargerAgent is the number of tries that a larger agent adds before a Pod goes without the agent. With
-// spec.access, none does.
+// refusalsOfLargerAgent is the number of tries that a larger agent adds before the last size is tried.
 func (w world) refusalsOfLargerAgent() int32 {
-	if agent := w.settings.Agent; agent.Disabled || agent.Unavailable() || w.chroma.Spec.Access != nil {
+	if agent := w.settings.Agent; agent.Disabled || agent.Unavailable() {
 		return 0
 	}
-	return 1
+	return refusalsBeforeNoReport
 }
 
 // unpredictedRefusals counts the refusals of the Pod that the size of the agent can have caused. Those of a quota do
 // not count: it can still count the old Pod. Neither do those for a missing ServiceAccount, which a GitOps tool can
-// create after the Chroma.
+// create after the Chroma, or those for a webhook that does not answer. The API server tells these apart only in its text.
 func (w world) unpredictedRefusals() int32 {
 	refusal, refused := w.Refusal(chroma.RolePod)
-	if refused && !strings.Contains(refusal.Message, " quota: ") &&
-		!strings.Contains(refusal.Message, "error looking up service account") {
+	isCause := func(phrase string) bool { return strings.Contains(refusal.Message, phrase) }
+	if refused && !slices.ContainsFunc([]string{" quota: ", "error looking up service account", "failed calling webhook"}, isCause) {
 		return max(1, refusal.Attempts)
 	}
 	return 0
