@@ -51,10 +51,16 @@ func TestGatewayWithOtherAccessLosesItsClients(t *testing.T) {
 	w.addSecret("demo-tls")
 	w.settleWith(image159, withAccess, withGateway)
 	withTLS := func(c *chroma.Chroma) { c.Spec.Access.TLSSecret = &chroma.SecretReference{Name: "demo-tls"} }
-	w.settleWith(image159, withAccess, withTLS, withGateway, func(c *chroma.Chroma) { c.Spec.Gateway.HoldTimeout = &metav1.Duration{Duration: time.Hour} })
+	holding := func(timeout time.Duration) func(*chroma.Chroma) {
+		return func(c *chroma.Chroma) {
+			c.Spec.Gateway = &chroma.Gateway{HoldTimeout: &metav1.Duration{Duration: timeout}}
+		}
+	}
+	w.settleWith(image159, withAccess, withTLS, holding(time.Hour))
 	w.wantGatewayMessage(finding.GatewayInvalid, "holdTimeout")
 	w.wantClientsAt("server")
-	w.settleWith(image159, withAccess, withTLS, withGateway)
+	// A server-side apply that removes the last field of spec.gateway would remove spec.gateway too.
+	w.settleWith(image159, withAccess, withTLS, holding(time.Minute))
 	w.wantClientsAt("gateway")
 }
 
