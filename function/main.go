@@ -19,7 +19,6 @@ import (
 	"github.com/function-chroma/function-chroma/function/composition"
 	"github.com/function-chroma/function-chroma/function/composition/observe"
 	"github.com/function-chroma/function-chroma/function/decider/distributed/checks"
-	"github.com/function-chroma/function-chroma/function/decider/singlenode"
 	"github.com/function-chroma/function-chroma/function/server"
 	"github.com/function-chroma/function-chroma/function/shared/workload"
 	"github.com/function-chroma/function-chroma/internal/image"
@@ -104,7 +103,7 @@ func (c *CLI) serve(ctx context.Context) error {
 		MaxReceiveBytes:    c.MaxRecvMessageSize * bytesPerMB,
 		MaxConcurrentCalls: maxConcurrentCalls,
 		MaxConnectionAge:   maxConnectionAge,
-		Narrow:             observe.NewNarrower(singlenode.ReadOfAnswers()).Append,
+		Narrow:             observe.NewNarrower().Append,
 		GracePeriod:        gracePeriod,
 	}, log)
 	if err != nil {

@@ -10,13 +10,12 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/function-chroma/function-chroma/function/composition/observe"
-	"github.com/function-chroma/function-chroma/function/decider/singlenode"
 	"github.com/function-chroma/function-chroma/test/support/requests"
 )
 
 // BenchmarkRunFunction is one call for a settled single-node Chroma, with the decoding and encoding of its messages.
 func BenchmarkRunFunction(b *testing.B) {
-	fn, req, narrower := requests.NewFunction(b, requests.Start), requests.Settled(b), observe.NewNarrower(singlenode.ReadOfAnswers())
+	fn, req, narrower := requests.NewFunction(b, requests.Start), requests.Settled(b), observe.NewNarrower()
 	encoded, err := proto.Marshal(req)
 	if err != nil {
 		b.Fatal(err)

@@ -8,7 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/testing/protocmp"
 
-	"github.com/function-chroma/function-chroma/function/decider/singlenode"
+	"github.com/function-chroma/function-chroma/function/shared/reconcile"
 	"github.com/function-chroma/function-chroma/test/support/requests"
 )
 
@@ -30,7 +30,7 @@ func neighbour(t *testing.T) *fnv1.Resource {
 func TestNarrowedRequestGivesSameResponse(t *testing.T) {
 	fn, narrowed := requests.NewFunction(t, requests.Start), 0
 	for _, request := range requests.Captured(t) {
-		for question := range singlenode.ReadOfAnswers() {
+		for question := range reconcile.FieldsOfAnswers() {
 			if answer, asked := request.GetRequiredResources()[question]; asked {
 				answer.Items = append(answer.Items, neighbour(t))
 			}

@@ -13,10 +13,11 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/function-chroma/function-chroma/function/composition/observe"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
 )
 
-// Function under test. It must not change its request.
+// Function under test. Its request has only the fields that the function's server decodes. It must not change them.
 type Function interface {
 	RunFunction(ctx context.Context, request *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error)
 }
@@ -42,6 +43,8 @@ type Config struct {
 	Nodes []string
 	// Changed is called after every single write that changed something, by whomever.
 	Changed func(store.Change)
+	// Called is called after every call of a function.
+	Called func(Call)
 	// Reconciled is called after every reconciliation of a composite resource.
 	Reconciled func(*Reconciliation)
 	// Quick leaves out work that does not change which objects result. See Hurry.
@@ -77,6 +80,9 @@ type Cluster struct {
 	pods     map[store.Key]typedPod
 	tracked  map[store.Key]dependencies
 
+	narrower observe.Narrower
+	narrowed map[store.Key]narrowed
+
 	current *Reconciliation
 	// asked has the calls of the last reconciliation of each composite resource.
 	asked          map[store.Key][]Call
@@ -100,13 +106,18 @@ func New(config Config) (*Cluster, error) {
 	if config.Changed == nil {
 		config.Changed = func(store.Change) {}
 	}
+	if config.Called == nil {
+		config.Called = func(Call) {}
+	}
 	if config.Reconciled == nil {
 		config.Reconciled = func(*Reconciliation) {}
 	}
 	random := rand.New(rand.NewPCG(config.Seed, 0))
 	c := &Cluster{
-		config: config, random: random, queue: newQueue(config.Start), volumes: map[string]*Volume{}, backups: map[string]*Volume{}, breakers: map[store.Key]*breaker{}, failures: map[Task]int{}, pods: map[store.Key]typedPod{},
+		config: config, random: random, queue: newQueue(config.Start), volumes: map[string]*Volume{}, backups: map[string]*Volume{},
+		breakers: map[store.Key]*breaker{}, failures: map[Task]int{}, pods: map[store.Key]typedPod{},
 		lastReconciled: map[store.Key]time.Time{}, asked: map[store.Key][]Call{}, tracked: map[store.Key]dependencies{},
+		narrower: observe.NewNarrower(), narrowed: map[store.Key]narrowed{},
 	}
 	var composites, claims []schema.GroupVersionKind
 	for _, composite := range config.Composites {

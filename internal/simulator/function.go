@@ -103,11 +103,12 @@ func (r *reconciliation) call(request *fnv1.RunFunctionRequest) (*fnv1.RunFuncti
 	}
 	request.RequiredResources = seeds
 	earlier := c.asked[r.key]
-	defer func() { c.asked[r.key] = r.record.Calls }()
+	narrow := &narrowing{narrower: c.narrower, last: c.narrowed[r.key], this: narrowed{}}
+	defer func() { c.asked[r.key], c.narrowed[r.key] = r.record.Calls, narrow.this }()
 
 	var requirements *fnv1.Requirements
 	for n := range maxIterations + 1 {
-		response, err := r.callOnce(request, earlier)
+		response, err := r.callOnce(request, earlier, narrow)
 		if err != nil {
 			return nil, err
 		}
@@ -138,14 +139,19 @@ func (r *reconciliation) call(request *fnv1.RunFunctionRequest) (*fnv1.RunFuncti
 
 // callOnce calls the function, and records the call. Crossplane 2.3 uses only the requirements of all calls but the
 // last one. So the simulator omits such a call if it repeats one of the earlier reconciliation.
-func (r *reconciliation) callOnce(request *fnv1.RunFunctionRequest, earlier []Call) (*fnv1.RunFunctionResponse, error) {
+func (r *reconciliation) callOnce(request *fnv1.RunFunctionRequest, earlier []Call, narrow *narrowing) (*fnv1.RunFunctionResponse, error) {
 	n := len(r.record.Calls)
 	call := Call{Request: request}
 	repeats := n < len(earlier)-1 && slices.Equal(r.record.Calls, earlier[:n]) && sameRequest(earlier[n].Request, request)
 	if repeats && r.cluster.config.Crossplane == Crossplane23 {
 		call = earlier[n]
 	} else {
-		call.Response, call.Err = r.kind.Function.RunFunction(context.Background(), request)
+		received, err := narrow.request(request)
+		if err != nil {
+			return nil, err
+		}
+		call.Response, call.Err = r.kind.Function.RunFunction(context.Background(), received)
+		r.cluster.config.Called(call)
 	}
 	r.record.Calls = append(r.record.Calls, call)
 	return call.Response, call.Err

@@ -31,6 +31,7 @@ type Reconciliation struct {
 
 // Call of the function.
 type Call struct {
+	// Request is what Crossplane has sent, with the fields that the function does not receive.
 	Request  *fnv1.RunFunctionRequest
 	Response *fnv1.RunFunctionResponse
 	Err      error

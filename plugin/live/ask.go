@@ -165,7 +165,7 @@ func (v *View) source(client *cluster.Client, about subject) predict.Source {
 		if name == backup.AskJobs { // They only explain a condition, which is not worth another permission.
 			return nil, nil
 		}
-		if name == backup.AskRepository { // The plugin does not read the credentials of the backups.
+		if name == reconcile.AskRepository { // The plugin does not read the credentials of the backups.
 			if ConditionOf(v.XR, string(finding.BackupReady)).Reason == string(finding.BackupNeedsSecret) {
 				return nil, nil
 			}

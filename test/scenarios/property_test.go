@@ -33,7 +33,6 @@ import (
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
 	"github.com/function-chroma/function-chroma/test/support/level"
-	"github.com/function-chroma/function-chroma/test/support/requests"
 )
 
 const (
@@ -48,8 +47,7 @@ const (
 	answersToReady = 12
 )
 
-// watched is the function, with the oracle looking at what it sees, and asked twice for the same bytes: the second time as
-// the server would ask it.
+// watched is the function, with the oracle looking at what it sees.
 type watched struct {
 	fn    simulator.Function
 	run   *run
@@ -63,16 +61,6 @@ func (f *watched) RunFunction(ctx context.Context, req *fnv1.RunFunctionRequest)
 	}
 	f.run.oracle.asked(req)
 	rsp, err := f.fn.RunFunction(ctx, req)
-	if f.n++; err == nil && f.n%16 == 0 {
-		served, err := requests.Served(req)
-		if err != nil {
-			f.run.oracle.violatef(ruleSteady, "%v", err)
-		}
-		again, _ := f.fn.RunFunction(ctx, served)
-		if !slices.Equal(encoded(rsp), encoded(again)) {
-			f.run.oracle.violatef(ruleSteady, "the same request gave other bytes")
-		}
-	}
 	if asked := withoutUnasked(req, rsp); err == nil && asked != req {
 		if again, _ := f.fn.RunFunction(ctx, asked); !slices.Equal(encoded(rsp), encoded(again)) {
 			f.run.oracle.violatef(ruleSteady, "the response depends on an answer that it does not ask for: %s", gocmp.Diff(rsp, again, protocmp.Transform()))
@@ -82,6 +70,24 @@ func (f *watched) RunFunction(ctx context.Context, req *fnv1.RunFunctionRequest)
 		toNewer(rsp)
 	}
 	return rsp, err
+}
+
+// askAgain repeats some calls with the whole request, as the plugin would make them. The response must have the same bytes.
+func (f *watched) askAgain(call simulator.Call) {
+	if f.n++; call.Err != nil || f.n%16 != 0 {
+		return
+	}
+	whole := call.Request
+	if f.run.newer {
+		whole = f.older.fromNewer(whole)
+	}
+	again, err := f.fn.RunFunction(context.Background(), whole)
+	if f.run.newer && err == nil {
+		toNewer(again)
+	}
+	if !slices.Equal(encoded(call.Response), encoded(again)) {
+		f.run.oracle.violatef(ruleSteady, "the whole request gave other bytes: %s", gocmp.Diff(call.Response, again, protocmp.Transform()))
+	}
 }
 
 // withoutUnasked removes the answers that a response does not ask for. Crossplane 2.4 finds them with old selectors, and never corrects them.
@@ -123,7 +129,8 @@ func newRunOf(t *testing.T, seed uint64, define func(*simulator.Config), wrap fu
 	}}}
 	r.world = build(t, func(config *simulator.Config) {
 		config.Seed = seed
-		config.Composites[0].Function = &watched{fn: wrap(r), run: r, older: translation{}}
+		function := &watched{fn: wrap(r), run: r, older: translation{}}
+		config.Composites[0].Function, config.Called = function, function.askAgain
 		define(config)
 		r.backed = config.Composites[0].Kind == kindXChroma
 		config.Changed = func(c store.Change) {

@@ -1,24 +1,30 @@
 package observe
 
 import (
+	"fmt"
 	"strings"
 
+	fnv1 "github.com/crossplane/function-sdk-go/proto/v1"
 	"google.golang.org/protobuf/encoding/protowire"
+	"google.golang.org/protobuf/proto"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/shared/previous"
+	"github.com/function-chroma/function-chroma/function/shared/reconcile"
 )
 
 // A Narrower removes unused fields from an encoded request. A decoded field needs ten times the memory. When 300 Chromas of
 // a namespace ask for its Pods at once, that is 1.3 GB instead of 0.3 GB.
 type Narrower struct{ request change }
 
-// NewNarrower keeps, of the answers to some questions, only the fields at these paths, by the question's name.
+// NewNarrower keeps, of the answers to some questions, only the fields in reconcile.FieldsOfAnswers.
 //
 // Of other objects it removes the fields in managedFields, and the spec of the manifest in the status of an Object, unless
 // a decider reads them. They are half of a request.
-func NewNarrower(reads map[string][]string) Narrower {
+func NewNarrower() Narrower { return narrowerOf(reconcile.FieldsOfAnswers()) }
+
+func narrowerOf(reads map[string][]string) Narrower {
 	resource := unlessReadWhole(pathsOf(whole, none,
 		"metadata.managedFields.fieldsV1", "status.atProvider.manifest.metadata.managedFields", "status.atProvider.manifest.spec"))
 	others, answers := answerOf(resource), make(map[string]change, len(reads))
@@ -38,6 +44,26 @@ func NewNarrower(reads map[string][]string) Narrower {
 
 // Append the narrowed request to out. What cannot be decoded is not changed. The result is never longer than the request.
 func (n Narrower) Append(out, request []byte) []byte { return n.request(out, request) }
+
+// Resource returns what Append leaves of one answer to a question, or of an observed object if the question is empty.
+// The simulator and the tests of the deciders call it, so that they see no field that the shipped function lacks.
+func (n Narrower) Resource(question string, whole *fnv1.Resource) (*fnv1.Resource, error) {
+	request := &fnv1.RunFunctionRequest{Observed: &fnv1.State{Composite: whole}}
+	if question != "" {
+		request = &fnv1.RunFunctionRequest{RequiredResources: map[string]*fnv1.Resources{question: {Items: []*fnv1.Resource{whole}}}}
+	}
+	sent, err := proto.Marshal(request)
+	if err != nil {
+		return nil, fmt.Errorf("cannot encode an object: %w", err)
+	}
+	if err := proto.Unmarshal(n.Append(make([]byte, 0, len(sent)), sent), request); err != nil {
+		return nil, fmt.Errorf("cannot decode what is left of an object: %w", err)
+	}
+	if question != "" {
+		return request.GetRequiredResources()[question].GetItems()[0], nil
+	}
+	return request.GetObserved().GetComposite(), nil
+}
 
 // answerOf a question: each Resource that was found.
 func answerOf(resource change) change { return each{fieldValue: each{fieldItems: resource}.of}.of }

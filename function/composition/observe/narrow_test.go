@@ -147,7 +147,7 @@ func TestNarrow(t *testing.T) {
 				t.Fatal(err)
 			}
 			got := &fnv1.RunFunctionRequest{}
-			if err := proto.Unmarshal(NewNarrower(reads()).Append(nil, sent), got); err != nil {
+			if err := proto.Unmarshal(narrowerOf(reads()).Append(nil, sent), got); err != nil {
 				t.Fatal(err)
 			}
 			if diff := cmp.Diff(tc.want, got, protocmp.Transform()); diff != "" {
@@ -212,10 +212,10 @@ func FuzzNarrow(f *testing.F) {
 	f.Fuzz(func(t *testing.T, sent []byte) {
 		before, after := &fnv1.RunFunctionRequest{}, &fnv1.RunFunctionRequest{}
 		if proto.Unmarshal(sent, before) != nil {
-			_ = NewNarrower(reads()).Append(nil, sent)
+			_ = narrowerOf(reads()).Append(nil, sent)
 			return
 		}
-		if err := proto.Unmarshal(NewNarrower(reads()).Append(nil, sent), after); err != nil {
+		if err := proto.Unmarshal(narrowerOf(reads()).Append(nil, sent), after); err != nil {
 			t.Fatalf("it could be read before: %v", err)
 		}
 		for _, request := range []*fnv1.RunFunctionRequest{before, after} {
@@ -248,7 +248,7 @@ func BenchmarkDecodeNeighbours(b *testing.B) {
 	}
 	for name, narrow := range map[string]func([]byte) []byte{
 		"whole":    func(sent []byte) []byte { return sent },
-		"narrowed": func(sent []byte) []byte { return NewNarrower(reads()).Append(nil, sent) },
+		"narrowed": func(sent []byte) []byte { return narrowerOf(reads()).Append(nil, sent) },
 	} {
 		b.Run(name, func(b *testing.B) {
 			b.ReportAllocs()

@@ -15,7 +15,6 @@ import (
 	"github.com/function-chroma/function-chroma/function/composition"
 	"github.com/function-chroma/function-chroma/function/composition/observe"
 	"github.com/function-chroma/function-chroma/function/decider/distributed"
-	"github.com/function-chroma/function-chroma/function/decider/singlenode"
 	"github.com/function-chroma/function-chroma/internal/settings"
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/test/support/workloads"
@@ -103,7 +102,7 @@ func BenchmarkServed(b *testing.B) {
 	if err != nil {
 		b.Fatal(err)
 	}
-	narrower, buffer := observe.NewNarrower(singlenode.ReadOfAnswers()), make([]byte, 0, len(encoded))
+	narrower, buffer := observe.NewNarrower(), make([]byte, 0, len(encoded))
 	var took durations
 	b.ReportAllocs()
 	for b.Loop() {

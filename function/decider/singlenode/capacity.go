@@ -155,7 +155,7 @@ func (a assessment) growthResult(d decision) (feature.Result, growth.Remembered)
 	if limit := in.WantedLimit(); limit > 0 {
 		maps.Copy(questions, a.askForAgent())
 		maps.Copy(questions, admission.Questions(a.chroma.GetNamespace()))
-		questions[askNodes] = reconcile.Requirement{APIVersion: "v1", Kind: "Node"}
+		questions[reconcile.AskNodeSizes] = reconcile.Requirement{APIVersion: "v1", Kind: "Node"}
 		if outcome.MemoryChecked = a.answered(questions); outcome.MemoryChecked {
 			outcome.Memory = a.obstacleOfLimit(limit)
 		}
@@ -183,7 +183,7 @@ func (a assessment) obstacleOfLimit(limit int64) string {
 		return refusal.Kind + " " + refusal.Name + " refuses it: " + refusal.Message
 	}
 	request := cmp.Or(larger.Resources.Requests.Memory().Value(), limit)
-	all, _ := reconcile.DecodeAll[corev1.Node](a.answers[askNodes].Objects) // In doubt, the scheduler decides.
+	all, _ := reconcile.DecodeAll[corev1.Node](a.answers[reconcile.AskNodeSizes].Objects) // In doubt, the scheduler decides.
 	isTooSmall := func(node corev1.Node) bool {
 		memory := node.Status.Allocatable.Memory().Value()
 		return memory > 0 && memory < request

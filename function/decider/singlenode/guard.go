@@ -23,7 +23,7 @@ func (a assessment) guard(plan podPlan) podPlan {
 		plan.server = a.lostNode(node)
 	}
 	if plan.server.None() && a.mayHaveRival() {
-		plan.questions[askNeighbours] = reconcile.Requirement{
+		plan.questions[reconcile.AskNeighbours] = reconcile.Requirement{
 			APIVersion: "v1",
 			Kind:       "Pod",
 			Namespace:  a.chroma.GetNamespace(),

@@ -50,9 +50,9 @@ func (p *serverPod) mountQuestions(now time.Time) map[string]reconcile.Requireme
 	secret := func(name string) reconcile.Requirement {
 		return reconcile.Requirement{APIVersion: "v1", Kind: "Secret", Namespace: p.Namespace, Name: name}
 	}
-	questions := map[string]reconcile.Requirement{askPodTokens: secret(secrets.TokensSecret.Name)}
+	questions := map[string]reconcile.Requirement{reconcile.AskPodTokens: secret(secrets.TokensSecret.Name)}
 	if secrets.TLSSecret != nil {
-		questions[askPodCertificate] = secret(secrets.TLSSecret.Name)
+		questions[reconcile.AskPodCertificate] = secret(secrets.TLSSecret.Name)
 	}
 	return questions
 }
@@ -71,7 +71,7 @@ func (p *serverPod) mountState(answers map[string]reconcile.Found, now time.Time
 		case secret == nil:
 			missing.Reason = finding.AccessNeedsSecrets
 			missing.Detail += fmt.Sprintf("Secret %s does not exist. ", name)
-			if question == askPodTokens {
+			if question == reconcile.AskPodTokens {
 				missing.Facts["tokens-secret"] = name
 			}
 		case secret.GetCreationTimestamp().After(since): // The kubelet may not have noticed the Secret yet.

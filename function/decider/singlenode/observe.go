@@ -135,7 +135,7 @@ func (w world) ownResources(request reconcile.Request) map[string]*unstructured.
 func (w *world) readServer() error {
 	var rulesErr, neighboursErr error
 	w.rules, rulesErr = admission.RulesIn(w.answers)
-	w.neighbours, neighboursErr = reconcile.DecodeAll[corev1.Pod](w.answers[askNeighbours].Objects)
+	w.neighbours, neighboursErr = reconcile.DecodeAll[corev1.Pod](w.answers[reconcile.AskNeighbours].Objects)
 	return cmp.Or(
 		w.readPod(w.composedOrNamed(w.Observed[chroma.RolePod], chroma.RolePod)),
 		reconcile.DecodeOptional(w.Observed[chroma.RoleService], &w.service),

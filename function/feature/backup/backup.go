@@ -33,8 +33,6 @@ const (
 	AskJobs = "backup-jobs"
 	// AskAccount asks whether the ServiceAccount of the backups exists.
 	AskAccount = "backup-account"
-	// AskRepository asks whether the Secret of the repository exists.
-	AskRepository = "repository-secret"
 )
 
 // KindCronJob is the kind of the resource that creates the backups.
@@ -148,7 +146,7 @@ func (b Backups) Questions(state protocol.State) map[string]reconcile.Requiremen
 	questions[AskJobs] = reconcile.Requirement{
 		APIVersion: "batch/v1", Kind: "Job", Namespace: b.Namespace, Labels: b.podSelector(),
 	}
-	questions[AskRepository] = reconcile.Requirement{
+	questions[reconcile.AskRepository] = reconcile.Requirement{
 		APIVersion: "v1", Kind: "Secret", Namespace: b.Namespace, Name: b.Spec.RepositorySecret.Name,
 	}
 	if account := string(b.Spec.ServiceAccountName); account != "" {
@@ -247,8 +245,8 @@ func (b Backups) Obstacle(in feature.Input, server Server) finding.Finding {
 		return server.Refusal
 	case len(invalid) > 0:
 		return finding.Finding{Reason: finding.BackupInvalid, Detail: invalid.ToAggregate().Error()}
-	case in.Names[AskRepository].Absent():
-		return finding.New(finding.BackupNeedsSecret, finding.Facts{AskRepository: b.Spec.RepositorySecret.Name})
+	case in.Names[reconcile.AskRepository].Absent():
+		return finding.New(finding.BackupNeedsSecret, finding.Facts{"repository-secret": b.Spec.RepositorySecret.Name})
 	case b.Spec.ServiceAccountName != "" && in.Names[AskAccount].Absent():
 		return finding.New(finding.BackupNeedsAccount, finding.Facts{AskAccount: string(b.Spec.ServiceAccountName)})
 	}

@@ -105,10 +105,10 @@ func (d decision) predictedRefusal(wanted *Deployment, more int32) finding.Findi
 
 func (d decision) missingSecret() finding.Finding {
 	questions := d.gateway.secretQuestions()
-	for _, question := range []string{AskTokens, AskCertificate} {
+	for _, question := range []string{reconcile.AskGatewayTokens, reconcile.AskGatewayCertificate} {
 		if secret, asked := questions[question]; asked && d.Names[question].Absent() {
 			facts := finding.Facts{"secret": secret.Name}
-			if question == AskTokens {
+			if question == reconcile.AskGatewayTokens {
 				facts["tokens-secret"] = secret.Name
 			}
 			return finding.New(finding.GatewayNeedsSecret, facts)

@@ -27,12 +27,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/settings"
 )
 
-// Names of the gateway's questions. Its Secrets can be others than those that the next Pod of the server needs.
-const (
-	askPods        = "gateway-pods"
-	AskTokens      = "gateway-tokens-secret"
-	AskCertificate = "gateway-tls-secret"
-)
+const askPods = "gateway-pods"
 
 // A Gateway is what a user wants, and after Observe also what exists.
 type Gateway struct {
@@ -164,10 +159,10 @@ func (g Gateway) secretQuestions() map[string]reconcile.Requirement {
 		Namespace:  g.Namespace,
 		Name:       g.Access.TokensSecret.Name,
 	}
-	questions := map[string]reconcile.Requirement{AskTokens: secret}
+	questions := map[string]reconcile.Requirement{reconcile.AskGatewayTokens: secret}
 	if g.Access.TLSSecret != nil {
 		secret.Name = g.Access.TLSSecret.Name
-		questions[AskCertificate] = secret
+		questions[reconcile.AskGatewayCertificate] = secret
 	}
 	return questions
 }

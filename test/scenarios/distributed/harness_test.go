@@ -31,7 +31,6 @@ import (
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
 	"github.com/function-chroma/function-chroma/test/support/faults"
-	"github.com/function-chroma/function-chroma/test/support/requests"
 	"github.com/function-chroma/function-chroma/test/support/workloads"
 )
 
@@ -120,7 +119,7 @@ func newSystem(t failure, seed uint64, made mistake) *system {
 	s.Cluster, err = simulator.New(simulator.Config{
 		Seed: seed, Crossplane: lineOf(seed), Nodes: []string{"node-1", "node-2"},
 		Composites: []simulator.Composite{{Kind: kindChroma(), Function: s, Input: input}},
-		Changed:    s.changed, Reconciled: s.passed,
+		Changed:    s.changed, Called: s.askAgain, Reconciled: s.passed,
 	})
 	if err != nil {
 		t.Fatalf("%v", err)
@@ -143,27 +142,23 @@ func (s *system) RunFunction(ctx context.Context, req *fnv1.RunFunctionRequest) 
 		s.mistake.request(shown)
 	}
 	rsp, err := s.function.RunFunction(ctx, shown)
-	if s.asked++; err == nil && s.asked%64 == 0 {
-		s.askAsServed(ctx, shown, rsp)
-	}
 	if err == nil && s.mistake.response != nil {
 		s.mistake.response(req, rsp)
 	}
 	return rsp, err
 }
 
-// askAsServed repeats the call with the request as the server decodes it. The response must be the same.
-func (s *system) askAsServed(ctx context.Context, req *fnv1.RunFunctionRequest, want *fnv1.RunFunctionResponse) {
-	served, err := requests.Served(req)
+// askAgain repeats some calls with the whole request, as the plugin would make them. The response must be the same.
+func (s *system) askAgain(call simulator.Call) {
+	if s.asked++; call.Err != nil || s.asked%64 != 0 || s.mistake.request != nil || s.mistake.response != nil {
+		return
+	}
+	got, err := s.function.RunFunction(context.Background(), call.Request)
 	if err != nil {
 		s.oracle.t.Fatalf("%v", err)
 	}
-	got, err := s.function.RunFunction(ctx, served)
-	if err != nil {
-		s.oracle.t.Fatalf("%v", err)
-	}
-	if !proto.Equal(want, got) {
-		s.oracle.t.Fatalf("a request as it is served has another answer: %s", cmp.Diff(want, got, protocmp.Transform()))
+	if !proto.Equal(call.Response, got) {
+		s.oracle.t.Fatalf("the whole request has another answer: %s", cmp.Diff(call.Response, got, protocmp.Transform()))
 	}
 }
 

@@ -12,12 +12,15 @@ import (
 	"slices"
 	"time"
 
+	fnv1 "github.com/crossplane/function-sdk-go/proto/v1"
+	"google.golang.org/protobuf/types/known/structpb"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/function-chroma/function-chroma/function/composition/observe"
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/settings"
@@ -26,6 +29,8 @@ import (
 
 // mostCalls is the number of calls after which Crossplane gives up in one reconciliation.
 const mostCalls = 6
+
+var narrower = observe.NewNarrower() //nolint:gochecknoglobals // It never changes.
 
 // T is a test of the package testing or rapid.
 type T interface {
@@ -83,6 +88,19 @@ func Key(object *unstructured.Unstructured) string { return object.GetKind() + "
 // Sent copies an object as it reaches a function.
 func Sent(object *unstructured.Unstructured) *unstructured.Unstructured {
 	return &unstructured.Unstructured{Object: wire.Object(object.Object)}
+}
+
+// received copies an object without the fields that the function's server removes. The question is empty for an observed object.
+func received(question string, object *unstructured.Unstructured) *unstructured.Unstructured {
+	whole, err := structpb.NewStruct(wire.Object(object.Object))
+	if err != nil {
+		panic(err)
+	}
+	left, err := narrower.Resource(question, &fnv1.Resource{Resource: whole})
+	if err != nil {
+		panic(err)
+	}
+	return &unstructured.Unstructured{Object: left.GetResource().AsMap()}
 }
 
 // Condition of a result. It is empty if the result lacks the type.
@@ -150,10 +168,10 @@ func (c *Crossplane) Snapshot() string {
 func (c *Crossplane) Request(asked map[string]reconcile.Requirement) reconcile.Request {
 	observed := c.Resources()
 	for role, object := range observed {
-		observed[role] = Sent(object)
+		observed[role] = received("", object)
 	}
 	return reconcile.Request{
-		XR: Sent(c.XR), Name: c.XR.GetName(), Namespace: c.XR.GetNamespace(),
+		XR: received("", c.XR), Name: c.XR.GetName(), Namespace: c.XR.GetNamespace(),
 		Observed: observed, Required: c.answer(asked), Settings: c.Settings, Now: c.Now,
 	}
 }
@@ -164,7 +182,7 @@ func (c *Crossplane) answer(asked map[string]reconcile.Requirement) map[string]r
 		found := reconcile.Found{Answered: true}
 		for _, key := range keys {
 			if matches(c.Objects[key], wanted) {
-				found.Objects = append(found.Objects, Sent(c.Objects[key]))
+				found.Objects = append(found.Objects, received(name, c.Objects[key]))
 			}
 		}
 		out[name] = found

@@ -2,7 +2,6 @@
 package requests
 
 import (
-	"context"
 	"fmt"
 	"testing"
 	"time"
@@ -16,21 +15,9 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/composition"
 	"github.com/function-chroma/function-chroma/function/composition/observe"
-	"github.com/function-chroma/function-chroma/function/decider/singlenode"
 	"github.com/function-chroma/function-chroma/internal/settings"
 	"github.com/function-chroma/function-chroma/internal/simulator"
 )
-
-// recorder keeps the requests of the simulated cluster.
-type recorder struct {
-	fn       *composition.Function
-	requests []*fnv1.RunFunctionRequest
-}
-
-func (r *recorder) RunFunction(ctx context.Context, req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
-	r.requests = append(r.requests, req)
-	return r.fn.RunFunction(ctx, req)
-}
 
 // Start is the time in the simulated cluster.
 func Start() time.Time { return time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC) }
@@ -71,10 +58,14 @@ func Example() map[string]any {
 func Captured(tb testing.TB) []*fnv1.RunFunctionRequest {
 	tb.Helper()
 	var cluster *simulator.Cluster
-	r := &recorder{fn: NewFunction(tb, func() time.Time { return cluster.Now() })}
+	var captured []*fnv1.RunFunctionRequest
+	fn := NewFunction(tb, func() time.Time { return cluster.Now() })
 	input := Struct(tb, map[string]any{"pvcs": map[string]any{"providerConfigRef": map[string]any{"kind": "ProviderConfig", "name": "default"}}})
 	var err error
-	cluster, err = simulator.New(simulator.Config{Start: Start(), Composites: []simulator.Composite{{Kind: chroma.GroupVersionKind(), Function: r, Input: input}}})
+	cluster, err = simulator.New(simulator.Config{
+		Start: Start(), Composites: []simulator.Composite{{Kind: chroma.GroupVersionKind(), Function: fn, Input: input}},
+		Called: func(call simulator.Call) { captured = append(captured, call.Request) },
+	})
 	if err != nil {
 		tb.Fatal(err)
 	}
@@ -82,10 +73,10 @@ func Captured(tb testing.TB) []*fnv1.RunFunctionRequest {
 		tb.Fatal(err)
 	}
 	cluster.Advance(5 * time.Minute)
-	if len(r.requests) == 0 {
+	if len(captured) == 0 {
 		tb.Fatal("the function was not called")
 	}
-	return r.requests
+	return captured
 }
 
 // Settled is the request of a Chroma that is Ready.
@@ -102,7 +93,7 @@ func Served(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionRequest, error) {
 		return nil, fmt.Errorf("cannot encode the request: %w", err)
 	}
 	out := &fnv1.RunFunctionRequest{}
-	if err := proto.Unmarshal(observe.NewNarrower(singlenode.ReadOfAnswers()).Append(nil, sent), out); err != nil {
+	if err := proto.Unmarshal(observe.NewNarrower().Append(nil, sent), out); err != nil {
 		return nil, fmt.Errorf("cannot decode what is left of the request: %w", err)
 	}
 	return out, nil
