@@ -96,7 +96,7 @@ spec:
           volumeMounts: [{name: data, mountPath: /data}]
       containers:
         - name: store
-          image: docker.io/versity/versitygw:v1.8.0
+          image: docker.io/versity/versitygw:v1.12.0
           args: [--port=:7070, --virtual-domain=vectors.svc, --quiet, posix, --sidecar=/data/metadata, /data/buckets]
           env:
             - {name: ROOT_ACCESS_KEY, valueFrom: {secretKeyRef: {name: chroma-storage, key: accessKeyId}}}

@@ -25,7 +25,7 @@ spec:
   securityContext: {runAsNonRoot: true, runAsUser: 999, runAsGroup: 999, fsGroup: 999, seccompProfile: {type: RuntimeDefault}}
   containers:
     - name: store
-      image: docker.io/versity/versitygw:v1.8.0
+      image: docker.io/versity/versitygw:v1.12.0
       args: [--port=:7070, --quiet, posix, --sidecar=/metadata, /buckets]
       env:
         - {name: ROOT_ACCESS_KEY, valueFrom: {secretKeyRef: {name: team-backup, key: AWS_ACCESS_KEY_ID}}}

@@ -23,6 +23,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/test/e2e/cluster"
 	"github.com/function-chroma/function-chroma/test/e2e/images"
+	"github.com/function-chroma/function-chroma/test/e2e/provided"
 	"github.com/function-chroma/function-chroma/test/support/server"
 )
 
@@ -35,9 +36,6 @@ const (
 	// release of the packages under test.
 	release = "v0.1.0"
 )
-
-// chromaVersions with three data formats. The last three share one.
-func chromaVersions() []string { return []string{"1.1.1", "1.4.1", "1.5.0", "1.5.9"} }
 
 // install everything as a user does.
 func (e *environment) install(ctx context.Context) error {
@@ -111,11 +109,11 @@ func (e *environment) pushImages(ctx context.Context) error {
 		return err
 	}
 	if chosenInstaller() == pluginAlone { // After make up, the tutorial applies examples/tutorial/store.yaml.
-		_, version, err := e.sourceOf(ctx, "versitygw")
+		version, err := provided.StoreVersion(e.root)
 		if err != nil {
 			return err
 		}
-		programs["versity/versitygw:"+version] = images.Program(filepath.Join(e.binaries, "versitygw"), nil)
+		programs[provided.Store+":"+version] = images.Program(filepath.Join(e.binaries, "versitygw"), nil)
 	}
 	all := map[string]v1.Image{}
 	for tag, program := range programs {
@@ -123,8 +121,8 @@ func (e *environment) pushImages(ctx context.Context) error {
 			return err
 		}
 	}
-	for _, version := range chromaVersions() {
-		if all["chromadb/chroma:"+version], err = chromaImage(ctx, version); err != nil {
+	for _, version := range provided.ChromaVersions() {
+		if all[provided.Chroma+":"+version], err = chromaImage(ctx, version); err != nil {
 			return err
 		}
 	}
