@@ -25,7 +25,7 @@ func (c *kubelet) runAgent(pod *unstructured.Unstructured, pvcs, written []strin
 		return 0, ""
 	case c.Agent != nil:
 		return c.Agent(types.UID(pvcs[0]), written)
-	case slices.Contains(written, arguments.CommandRestore) && needsData && c.volume(pvcs[0]).empty():
+	case slices.Contains(written, arguments.CommandRestore) && needsData && c.volume(pvcs[0]).Empty():
 		return found(report.FoundData, "The restore of this Pod has ended.")
 	case slices.Contains(written, arguments.CommandRestore):
 		return c.restore(pvcs[0], written)
@@ -38,7 +38,7 @@ func (c *kubelet) runAgent(pod *unstructured.Unstructured, pvcs, written []strin
 	switch {
 	case err != nil:
 		status = told.Request().Failed(err.Error())
-	case needsData && volume.empty():
+	case needsData && volume.Empty():
 		status = report.Emptied()
 	default:
 		status = volume.prepare(told.Request(), told.KeepLog, memoryLimit(pod))
@@ -66,7 +66,7 @@ func (v *Volume) prepare(request versions.Request, keepLog bool, memory int64) c
 		return request.Failed("")
 	}
 	unknown, unkept := report.UnknownFormat(request.Wanted), report.UnkeptLog(keepLog)
-	if v.empty() {
+	if v.Empty() {
 		v.Record, v.LogKept = versions.Record{}.Allow(request.Wanted), keepLog
 		return report.UnlessAtRisk(chroma.VolumeStatus{State: chroma.VolumeEmpty, SparseReady: request.Wanted.Format().Migrations.Sparse}, unknown, unkept)
 	}

@@ -21,7 +21,6 @@ const (
 
 type breaker struct {
 	tokens  *rate.Limiter
-	events  int
 	open    bool
 	opened  time.Time
 	allowed time.Time
@@ -39,23 +38,19 @@ func (c *Cluster) breakerAllows(composite store.Key, change store.Change) bool {
 	}
 	allowed := false
 	for _, object := range []*unstructured.Unstructured{change.Before, change.After} {
-		if object != nil && (deleting(object) || b.record(c.Now(), change.Key)) {
+		switch {
+		case object == nil:
+		case deleting(object):
 			allowed = true
+		default:
+			c.Faults.Counted(composite)
+			allowed = b.record(c.Now(), change.Key) || allowed
 		}
 	}
 	return allowed
 }
 
-// WatchEvents of a composite resource that the circuit breaker has counted.
-func (c *Cluster) WatchEvents(composite store.Key) int {
-	if b, found := c.breakers[composite]; found {
-		return b.events
-	}
-	return 0
-}
-
 func (b *breaker) record(now time.Time, source store.Key) bool {
-	b.events++
 	allowed := !b.open
 	if b.open && now.After(b.allowed.Add(breakerInterval)) {
 		allowed, b.allowed = true, now

@@ -60,7 +60,7 @@ type Cluster struct {
 	Faults Faults
 	// Agent runs the init containers of a Pod with this PVC instead of simulating them. It returns the exit code and the termination message.
 	Agent func(pvc types.UID, arguments []string) (code int32, message string)
-	// Repository plays the commands restore and import. Nil: there are only the backups of BackUp.
+	// Repository plays the commands restore and import. Nil: there are only the backups of Faults.
 	Repository func(arguments []string) (code int32, message string)
 
 	config      Config
@@ -71,7 +71,6 @@ type Cluster struct {
 	watches     []func(store.Change)
 	events      []Event
 	volumes     map[string]*Volume
-	backups     map[string]*Volume
 
 	// What the controllers keep in memory.
 	breakers map[store.Key]*breaker
@@ -114,7 +113,7 @@ func New(config Config) (*Cluster, error) {
 	}
 	random := rand.New(rand.NewPCG(config.Seed, 0))
 	c := &Cluster{
-		config: config, random: random, queue: newQueue(config.Start), volumes: map[string]*Volume{}, backups: map[string]*Volume{},
+		config: config, random: random, queue: newQueue(config.Start), volumes: map[string]*Volume{},
 		breakers: map[store.Key]*breaker{}, failures: map[Task]int{}, pods: map[store.Key]typedPod{},
 		lastReconciled: map[store.Key]time.Time{}, asked: map[store.Key][]Call{}, tracked: map[store.Key]dependencies{},
 		narrower: observe.NewNarrower(), narrowed: map[store.Key]narrowed{},

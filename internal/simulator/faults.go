@@ -1,8 +1,12 @@
 package simulator
 
 import (
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
 )
@@ -23,6 +27,10 @@ type Faults interface {
 	Container(pod, image string) ImageFault
 	// Lost says that the kubelet of a node does not answer.
 	Lost(node string) bool
+	// Backup returns a new volume with the backup of a Chroma, or nil.
+	Backup(of string) *Volume
+	// Counted is called for each watch event that the circuit breaker of a composite resource counts.
+	Counted(composite store.Key)
 }
 
 // Informer reads objects.
@@ -41,6 +49,44 @@ func (f noFaults) Informer(schema.GroupVersionKind) Informer { return f.store }
 func (noFaults) Decided(_ store.Key, write func())           { write() }
 func (noFaults) Container(string, string) ImageFault         { return ImageFault{} }
 func (noFaults) Lost(string) bool                            { return false }
+func (noFaults) Backup(string) *Volume                       { return nil }
+func (noFaults) Counted(store.Key)                           {}
+
+// The next methods give the faults access to the state that only the kubelet has.
+
+// Volumes that were ever opened, by the UID of their PVCs. The data outlives the PVC here.
+func (c *Cluster) Volumes() map[string]*Volume { return c.volumes }
+
+// Mount returns the volume of a PVC, even if no server has opened it.
+func (c *Cluster) Mount(pvc types.UID) *Volume { return c.volume(string(pvc)) }
+
+// RestartPodsOf kills the containers that mount a PVC. Their Pods stay, and run their init containers again.
+func (c *Cluster) RestartPodsOf(pvc types.UID) {
+	for _, k := range c.kubelet.containers {
+		if slices.Contains(k.pvcs, string(pvc)) {
+			c.kubelet.stop(k, exitKilled, "Unknown")
+			k.others = nil
+			c.Later(Task{ActorKubelet, k.key}, 0)
+		}
+	}
+}
+
+// ReportSideContainer changes the status of the last container beside the server, if that container runs and its kubelet answers.
+func (c *Cluster) ReportSideContainer(pod types.UID, change func(*corev1.ContainerStatus)) (reported bool) {
+	live := c.store.ByUID(pod)
+	at := slices.IndexFunc(c.kubelet.containers, func(k *container) bool { return k.uid == string(pod) && k.running() && len(k.others) > 0 })
+	if live == nil || at < 0 || c.Faults.Lost(c.kubelet.containers[at].node) {
+		return false
+	}
+	k := c.kubelet.containers[at]
+	one := k.others[len(k.others)-1]
+	if !one.sideContainer || one.State.Running == nil {
+		return false
+	}
+	change(&one.ContainerStatus)
+	c.kubelet.reportOthers(live, k)
+	return true
+}
 
 // ImageFault is how the containers of an image misbehave. The zero value starts, becomes ready and ends at SIGTERM.
 type ImageFault struct {

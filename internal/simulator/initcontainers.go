@@ -8,7 +8,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/types"
 )
 
 // initTime is how long an init container runs.
@@ -106,27 +105,6 @@ func (c *kubelet) endOther(pod *unstructured.Unstructured, k *container, one *ot
 		c.backOff(k.key, &one.attempts)
 	}
 	c.reportOthers(pod, k)
-}
-
-// EndSideContainer ends the last container beside the server with a termination message, as the agent does to report a change. The container
-// runs again at once. EndBeside says whether the Pod has such a container, and its kubelet answers.
-func (c *Cluster) EndSideContainer(pod types.UID, message string) bool {
-	live := c.store.ByUID(pod)
-	at := slices.IndexFunc(c.kubelet.containers, func(k *container) bool { return k.uid == string(pod) && k.running() && len(k.others) > 0 })
-	if live == nil || at < 0 || c.Faults.Lost(c.kubelet.containers[at].node) {
-		return false
-	}
-	k := c.kubelet.containers[at]
-	one := k.others[len(k.others)-1]
-	if !one.sideContainer || one.State.Running == nil {
-		return false
-	}
-	one.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{
-		StartedAt: one.State.Running.StartedAt, FinishedAt: metav1.NewTime(c.Now()), Reason: "Completed", Message: message,
-	}
-	one.RestartCount++
-	c.kubelet.reportOthers(live, k)
-	return true
 }
 
 func waitingFor(reason string) corev1.ContainerState {

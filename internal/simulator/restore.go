@@ -2,19 +2,11 @@ package simulator
 
 import (
 	"encoding/json"
-	"path"
-
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/report"
 )
-
-// BackUp the data of a PVC. The agent restores it for Chromas with this name, or whose source has it.
-func (c *Cluster) BackUp(pvc types.UID, name string) {
-	c.backups[path.Base(name)] = c.volume(string(pvc)).copied()
-}
 
 // restore plays that command of the agent. A preview does not know the repository, so it assumes that a source exists.
 func (c *Cluster) restore(pvc string, written []string) (code int32, message string) {
@@ -22,7 +14,7 @@ func (c *Cluster) restore(pvc string, written []string) (code int32, message str
 		return c.Repository(written)
 	}
 	told, err := arguments.Parse[arguments.Restore](written)
-	switch backup := c.backups[path.Base(told.Of)]; {
+	switch backup := c.Faults.Backup(told.Of); {
 	case err != nil:
 		return int32(exit.Usage), err.Error()
 	case c.volume(pvc).Restored:
@@ -30,10 +22,10 @@ func (c *Cluster) restore(pvc string, written []string) (code int32, message str
 		cause := c.volume(pvc).Unwritable
 		text, _ := json.Marshal(report.Restore{Unwritable: cause, Message: report.TextOf(cause)}) //nolint:errchkjson // It has only texts.
 		return int32(exit.Error), string(text)
-	case !c.volume(pvc).empty():
+	case !c.volume(pvc).Empty():
 		return found(report.FoundData, "The volume has data, so no backup is restored.")
 	case backup != nil:
-		c.volumes[pvc] = backup.copied()
+		c.volumes[pvc] = backup
 		c.volumes[pvc].Restored = true
 	case told.Origin != "":
 		_, message = found(report.FoundNewSource, "The next Pod restores spec.storage.source.")

@@ -84,9 +84,6 @@ func (v *Volume) Running() []Opening {
 	return out
 }
 
-// Volumes that were ever opened, by the UID of their PVCs. The data outlives the PVC here.
-func (c *Cluster) Volumes() map[string]*Volume { return c.volumes }
-
 // Volume of a PVC, nil while no server has opened it.
 func (c *Cluster) Volume(pvc types.UID) *Volume { return c.volumes[string(pvc)] }
 
@@ -106,34 +103,11 @@ func (c *Cluster) FillVolume(pvc types.UID, record versions.Record) {
 	c.volumes[string(pvc)] = &Volume{Filled: true, Record: record}
 }
 
-// EmptyVolume of a PVC, like the reboot of a Node with an instance store. Its Pods stay, and run their init containers
-// again.
-func (c *Cluster) EmptyVolume(pvc types.UID) {
-	for _, k := range c.kubelet.containers {
-		if slices.Contains(k.pvcs, string(pvc)) {
-			c.kubelet.stop(k, exitKilled, "Unknown")
-			k.others = nil
-			c.Later(Task{ActorKubelet, k.key}, 0)
-		}
-	}
-	c.volumes[string(pvc)] = &Volume{}
-}
-
-// CloneVolume of a PVC for another one, with the agent's record.
-func (c *Cluster) CloneVolume(from, to types.UID) {
-	c.volumes[string(to)] = c.volume(string(from)).copied()
-}
-
 // answered is what the agent notes when the server first answers.
 func (v *Volume) answered() { v.Record = v.Record.Answered() }
 
-func (v *Volume) empty() bool { return len(v.Openings) == 0 && !v.Filled }
-
-func (v *Volume) copied() *Volume {
-	record := v.Record.After(len(v.Openings))
-	record.Starts = 0
-	return &Volume{Filled: !v.empty(), Record: record, LogKept: v.LogKept, Settings: v.Settings}
-}
+// Empty says that the volume has no data.
+func (v *Volume) Empty() bool { return len(v.Openings) == 0 && !v.Filled }
 
 func (c *Cluster) open(pvc string, k *container, pod *unstructured.Unstructured) {
 	v := c.volume(pvc)

@@ -10,6 +10,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/faults"
 )
 
 // grow simulates the agent's report, because a real import of 7 GiB would take an hour.
@@ -21,7 +22,7 @@ func grow(ctx context.Context, d *demo) error {
 	}
 	simulated := &pod{cluster: d.cluster, name: "demo"}
 	d.lock.Lock()
-	reported := d.EndSideContainer(simulated.live().GetUID(), string(message))
+	reported := faults.Of(d.Cluster).EndSideContainer(simulated.live().GetUID(), string(message))
 	d.lock.Unlock()
 	if !reported {
 		return errors.New("cannot find the agent in the Pod")

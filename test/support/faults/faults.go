@@ -1,5 +1,5 @@
 // Package faults disturbs a simulated cluster: processes that are down or crash, refused writes, lost nodes, broken images,
-// and what only careless users do.
+// changed volumes, and what only careless users do.
 package faults
 
 import (
@@ -20,9 +20,11 @@ type Faults struct {
 	state
 
 	cluster *simulator.Cluster
-	// policies stay when the cluster is healed, and so do silent Pods.
-	policies []func(*store.Request) error
-	silent   map[types.UID]bool
+	// These stay when the cluster is healed.
+	policies    []func(*store.Request) error
+	silent      map[types.UID]bool
+	backups     map[string]*simulator.Volume
+	watchEvents map[store.Key]int
 }
 
 // state is what Heal resets.
@@ -65,7 +67,10 @@ func Of(cluster *simulator.Cluster) *Faults {
 	if known, installed := cluster.Faults.(hooks); installed {
 		return known.Faults
 	}
-	f := &Faults{state: newState(), cluster: cluster, silent: map[types.UID]bool{}}
+	f := &Faults{
+		state: newState(), cluster: cluster,
+		silent: map[types.UID]bool{}, backups: map[string]*simulator.Volume{}, watchEvents: map[store.Key]int{},
+	}
 	cluster.Faults = hooks{f}
 	cluster.Handle(actorHeld, f.release)
 	cluster.Watch(func(change store.Change) {

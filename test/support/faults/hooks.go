@@ -103,6 +103,12 @@ func (f hooks) Decided(composite store.Key, write func()) {
 	f.hold = 0
 }
 
+// Counted counts a watch event for WatchEvents.
+func (f hooks) Counted(composite store.Key) { f.watchEvents[composite]++ }
+
+// WatchEvents of a composite resource that the circuit breaker has counted.
+func (f *Faults) WatchEvents(composite store.Key) int { return f.watchEvents[composite] }
+
 func (f *Faults) release(composite store.Key) {
 	if write, held := f.held[composite]; held {
 		delete(f.held, composite)
