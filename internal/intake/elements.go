@@ -19,15 +19,22 @@ func (e *element) UnmarshalJSON(value []byte) error {
 	return nil
 }
 
+// FieldAt returns the field at a position of a write's body, which Chroma also accepts as a list. It is empty beyond the last field.
+func FieldAt(position int) string {
+	if order := [...]string{"ids", "embeddings", "documents", "uris", "metadatas"}; position < len(order) {
+		return order[position]
+	}
+	return ""
+}
+
 // elements of a body, up to its first error. Chroma ignores unknown keys, and also reads the fields from a list.
 func elements(body io.Reader) iter.Seq[element] {
 	return func(yield func(element) bool) {
-		order := []string{"ids", "embeddings", "documents", "uris", "metadatas", ""}
 		decoder := json.NewDecoder(body)
 		decoder.UseNumber()
 		first, _ := decoder.Token()
 		for i := 0; (first == json.Delim('{') || first == json.Delim('[')) && decoder.More(); i++ {
-			field := order[min(i, len(order)-1)]
+			field := FieldAt(i)
 			if first == json.Delim('{') {
 				key, _ := decoder.Token() // The value finds an error.
 				field, _ = key.(string)

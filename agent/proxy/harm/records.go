@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+
+	"github.com/function-chroma/function-chroma/internal/intake"
 )
 
 // Chroma writes the metadata of a record with a few SQL statements, and SQLite allows 32,766 variables in each.
@@ -72,8 +74,8 @@ func (r *records) see(path []step, token []byte) (skip bool) {
 
 // fieldOf the body. Chroma also accepts the fields as a list.
 func fieldOf(first step) string {
-	if order := [...]string{"ids", "embeddings", "documents", "uris", "metadatas"}; first.inList && first.index < len(order) {
-		return order[first.index]
+	if first.inList {
+		return intake.FieldAt(first.index)
 	}
 	return first.key
 }
