@@ -38,6 +38,9 @@ const usualResults, mostResults = 10, 10_000
 const mostBrackets = 5000
 
 // fieldsOf an object, as JSON. They are not valid if the object has a field twice, or one that is not known.
+//
+// This package uses gjson, because it skips a list of numbers without checking each one. With encoding/json/jsontext,
+// BenchmarkSearch took 1.65 ms of CPU time instead of 1.1 ms, and 81 µs instead of 48 µs without a filter.
 func fieldsOf(object string, known ...string) (fields map[string]string, valid bool) {
 	parsed := gjson.Parse(object)
 	fields, valid = map[string]string{}, parsed.IsObject()
