@@ -3,6 +3,7 @@ package scenarios
 import (
 	"encoding/json"
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"testing"
 	"time"
@@ -296,4 +297,18 @@ func TestReplacementHasGrownSizes(t *testing.T) {
 	if r.check(t); !r.hasDoubled() || sizes[r.pvc("demo").GetUID()] != "20Gi" {
 		t.Errorf("want a new PVC and a Pod with the grown sizes, got %v, %+v", sizes, r.chroma("demo").Status.Sizes)
 	}
+}
+
+// TestEndOfKillReportBreaksNoRule ends a sequence so that the hour after a kill ends while rule 6 is checked.
+func TestEndOfKillReportBreaksNoRule(t *testing.T) {
+	t.Parallel()
+	skip.Below(t, level.Merge)
+	r := newRun(t, 7, realFunction)
+	withCeilings("", "")(r)
+	r.did(r.CrashPod(namespace, "demo-1", 137, true))
+	r.Advance(42 * time.Minute)
+	if got := r.because(finding.CapacityAvailable); got != finding.RecentlyKilled {
+		t.Fatalf("want the reason RecentlyKilled, got %q", got)
+	}
+	r.rest(t, &choice{rand.New(rand.NewPCG(1, 1))})
 }

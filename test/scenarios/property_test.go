@@ -372,8 +372,11 @@ func (r *run) rest(t fataler, c *choice) {
 	if r.lacksSecret() { // A running server serves without it, but its gateway asks for it.
 		r.createSecret()
 	}
-	// Everything that comes with time comes once: the longest is the provider's look at its PVCs every ten minutes.
+	// Everything that comes with time comes once. The provider reads its PVCs every ten minutes, and the status reports a kill for an hour.
 	r.Advance(11 * time.Minute)
+	if r.chroma("demo").Status.LastKill != nil {
+		r.Advance(time.Hour)
+	}
 	r.written = nil
 	r.Advance(11 * time.Minute)
 	if len(r.written) > 0 {
