@@ -66,7 +66,7 @@ linters:
         commands:
           files:
           - '${base-path}/plugin/*/**'
-          - '!${base-path}/plugin/{cmd/root,cmd/deprecated,kubectl-chroma}/**'
+          - '!${base-path}/plugin/{cmd/root,kubectl-chroma}/**'
           - '!$test'
           deny:
           - {pkg: github.com/function-chroma/function-chroma/plugin/cmd, desc: Move what you need to a library in plugin.}
@@ -211,7 +211,7 @@ linters:
     - {linters: [lll], path: '^plugin/(change|factory|job|kubectl-chroma|lint|live|manifest|render|simulator|status)/[^/]+$'}
     - {linters: [lll], path: '^plugin/terminal/[^/]+$'}
     - {linters: [lll], path: '^plugin/api/v1/[^/]+$'}
-    - {linters: [lll], path: '^plugin/cmd/(allow|backup|check|compact|completion|copying|create|deletion|deprecated|explain)/[^/]+$'}
+    - {linters: [lll], path: '^plugin/cmd/(allow|backup|check|compact|completion|copying|create|deletion|explain)/[^/]+$'}
     - {linters: [lll], path: '^plugin/cmd/(history|incident|install|lint|logs|portforward|repair|report|restart|restore)/[^/]+$'}
     - {linters: [lll], path: '^plugin/cmd/(root|token|uninstall|upgrade|volume)/[^/]+$'}
     - {linters: [lll], path: '^plugin/live/(target|valdprobe)/[^/]+$'}

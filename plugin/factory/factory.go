@@ -46,15 +46,6 @@ func NewConnection(flags *pflag.FlagSet) Connection {
 	return Connection{config: clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, overrides), rules: rules, flags: overrides}
 }
 
-// ImpersonateExtra adds a value to the extra attributes of the impersonated user.
-func (c Connection) ImpersonateExtra(key, value string) {
-	user := &c.flags.AuthInfo
-	if user.ImpersonateUserExtra == nil {
-		user.ImpersonateUserExtra = map[string][]string{}
-	}
-	user.ImpersonateUserExtra[key] = append(user.ImpersonateUserExtra[key], value)
-}
-
 // InContext of the kubeconfig with this name. Empty: the same. Flags with an address or credentials are meant for the first cluster, so
 // the other one does not get them.
 func (f Factory) InContext(name string) Factory {
@@ -66,7 +57,7 @@ func (f Factory) InContext(name string) Factory {
 	flags.Context.Namespace = first.Context.Namespace
 	user := &flags.AuthInfo
 	user.Impersonate, user.ImpersonateUID = first.AuthInfo.Impersonate, first.AuthInfo.ImpersonateUID
-	user.ImpersonateGroups, user.ImpersonateUserExtra = first.AuthInfo.ImpersonateGroups, first.AuthInfo.ImpersonateUserExtra
+	user.ImpersonateGroups = first.AuthInfo.ImpersonateGroups
 	f.Connection.config, f.Connection.flags = clientcmd.NewNonInteractiveDeferredLoadingClientConfig(f.Connection.rules, flags), flags
 	return f
 }

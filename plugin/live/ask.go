@@ -23,7 +23,6 @@ import (
 	"github.com/function-chroma/function-chroma/internal/settings"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
-	"github.com/function-chroma/function-chroma/plugin/manifest/pipeline"
 	"github.com/function-chroma/function-chroma/plugin/predict"
 )
 
@@ -73,7 +72,7 @@ const (
 )
 
 func (v *View) askAbout(ctx context.Context, client *cluster.Client, change func(*unstructured.Unstructured) error, about subject) (*Answer, error) {
-	environment := settings.Environment{ChecksDisabled: v.checker == nil}
+	environment := settings.Environment{ChecksDisabled: true}
 	switch {
 	case v.xrError != nil:
 		return nil, fmt.Errorf("cannot ask the function: %w", v.xrError)
@@ -86,7 +85,6 @@ func (v *View) askAbout(ctx context.Context, client *cluster.Client, change func
 		if err != nil {
 			return nil, fmt.Errorf("cannot ask the function: %w", err)
 		}
-		function.CheckWith(v.checker)
 		v.function = function
 	}
 	request, err := v.request(change, environment)
@@ -120,14 +118,6 @@ func (v *View) askAbout(ctx context.Context, client *cluster.Client, change func
 		})
 	}
 	return answerOf(result)
-}
-
-// AskWith a checker of Postgres and the bucket what the function decides about a new composite.
-func AskWith(ctx context.Context, client *cluster.Client, checker composition.Checker, xr *unstructured.Unstructured, input map[string]any, now time.Time) (*Answer, error) {
-	v := newView(xr.DeepCopy(), now)
-	unstructured.RemoveNestedField(v.XR.Object, "status")
-	v.Machinery.Step, v.checker = &pipeline.Step{Input: input}, checker
-	return v.Ask(ctx, client, nil)
 }
 
 func (v *View) request(change func(*unstructured.Unstructured) error, environment settings.Environment) (reconcile.Request, error) {

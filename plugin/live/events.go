@@ -13,7 +13,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -23,19 +22,6 @@ import (
 
 // envelope is what Crossplane writes before the messages of a function, but only in the events of a composite.
 var envelope = regexp.MustCompile(`^Pipeline step "[^"]*": `)
-
-// Events of an object and its parts, in a view that has not read the parts.
-func Events(ctx context.Context, client *cluster.Client, kind schema.GroupVersionKind, namespace, name string, now time.Time) (*View, error) {
-	object, err := client.Get(ctx, kind, namespace, name)
-	if err != nil {
-		return nil, err
-	}
-	v := newView(object, now)
-	if err := v.readComposite(ctx, client); err != nil {
-		return nil, err
-	}
-	return v, v.readEvents(ctx, client)
-}
 
 // readEvents about the object and its parts, oldest first. Events about a cluster-scoped composite are in namespace default.
 // The error is about the object's own namespace.

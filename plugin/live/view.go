@@ -78,8 +78,6 @@ type View struct {
 	// transient is the first failed read of a part that can succeed later.
 	transient error
 	function  *composition.Function
-	// checker of Postgres and the bucket. Nil: the function connects to nothing.
-	checker composition.Checker
 
 	// answers of the API server, by what was asked.
 	answers map[string]func() ([]*unstructured.Unstructured, error)

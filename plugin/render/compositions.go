@@ -58,9 +58,6 @@ func (s *Cluster) addComposition(o manifest.Object) error {
 	if _, err := settings.Parse(step.Input, preview.Offline()); err != nil {
 		return fmt.Errorf("%s: Composition %s, step %s: %w", o.Source, o.GetName(), step.Name, err)
 	}
-	if step.Input["claims"] != nil {
-		s.assumef(o, "input.claims", "claims is the old name of pvcs. Rename the field.")
-	}
 	kind, added := pipeline.For(o.Unstructured), composition{name: o.GetName(), source: o.Source, labels: o.GetLabels(), input: step.Input}
 	// -f and --composition can name the same file.
 	others := slices.DeleteFunc(s.compositions[kind], func(c composition) bool { return c.name == added.name && reflect.DeepEqual(c.input, added.input) })

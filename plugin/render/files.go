@@ -44,9 +44,9 @@ type Files struct {
 	Generated []byte
 
 	composites, compositions, previous []string
-	// required and observed are only for render.
-	required, observed []string
-	recursive, claims  bool
+	// required is only for render.
+	required          []string
+	recursive, claims bool
 	// input is the file with the settings of the installation.
 	input string
 }
@@ -63,18 +63,16 @@ func (f *Files) AddInputFlag(flags *pflag.FlagSet) {
 	flags.StringVar(&f.input, "input", "", inputfile.FlagHelp)
 }
 
-// AddExistingFlags adds the flags for objects that exist already.
-func (f *Files) AddExistingFlags(flags *pflag.FlagSet) {
+// AddRequiredFlag adds the flag for objects that exist already.
+func (f *Files) AddRequiredFlag(flags *pflag.FlagSet) {
 	flags.StringSliceVar(&f.required, "required", nil, "files with other objects that exist already, like PVCs, Nodes and StorageClasses")
-	flags.StringSliceVar(&f.observed, "observed", nil, "files with composed objects that exist already")
-	_ = flags.MarkHidden("observed")
 }
 
 // TakeArguments checks the arguments of a command, and adds them to the files of -f.
 func (f *Files) TakeArguments(command *cobra.Command, args []string) error {
 	f.composites = append(f.composites, args...)
 	readers := 0
-	for _, name := range slices.Concat(f.composites, f.compositions, f.previous, f.required, f.observed, []string{f.input}) {
+	for _, name := range slices.Concat(f.composites, f.compositions, f.previous, f.required, []string{f.input}) {
 		if name == "-" {
 			readers++
 		}
@@ -99,8 +97,6 @@ func (f *Files) AddSourceFlags(flags *pflag.FlagSet, kinds string) {
 type Cluster struct {
 	// Objects of -f and --required, in the order of the files. The composites are among them.
 	Objects, Composites []manifest.Object
-	// observed are the composed objects of the only composite.
-	observed []manifest.Object
 	// Previous are the ValdOperatorReleases, Compositions and ConfigMaps of --previous. It is nil without this flag.
 	Previous map[store.Key]manifest.Object
 	// previousChromas are those of --previous. Folders for several clusters can have the same one.
@@ -139,13 +135,12 @@ func (f *Files) Read() (*Cluster, error) {
 		f.Stdin, f.composites = bytes.NewReader(f.Generated), []string{"-"}
 	}
 	var given, compositions, required []manifest.Object
-	var errs [5]error
+	var errs [4]error
 	given, s.Incomplete = s.read(f, f.composites)
 	compositions, errs[0] = s.read(f, f.compositions)
 	required, errs[1] = s.read(f, f.required)
-	s.observed, errs[2] = s.read(f, f.observed)
-	s.defaults, errs[3] = definition.NewDefaults()
-	errs[4] = s.readPrevious(f)
+	s.defaults, errs[2] = definition.NewDefaults()
+	errs[3] = s.readPrevious(f)
 	if err := errors.Join(errs[:]...); err != nil {
 		return nil, errors.Join(s.Incomplete, err)
 	}

@@ -10,7 +10,6 @@ import (
 	yaml "go.yaml.in/yaml/v2"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/function-chroma/function-chroma/internal/exit"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/render/crossplane"
 )
@@ -35,15 +34,7 @@ type Details struct {
 }
 
 // Run simulates the cluster until nothing changes any more. Call lint.Validate first.
-func (s *Cluster) Run(ctx context.Context, with Details, warnings io.Writer) (Result, error) {
-	if len(s.observed) > 0 {
-		_, _ = fmt.Fprintln(warnings, "warning: --observed is deprecated. Use --required with the output of kubectl get -o yaml --show-managed-fields.")
-	}
-	for _, object := range s.observed {
-		if object.GetAnnotations()[AnnotationRole] == "" {
-			return Result{}, exit.Errorf(exit.Refused, "%s: a composed object needs the annotation %s. Give other objects with --required", object, AnnotationRole)
-		}
-	}
+func (s *Cluster) Run(ctx context.Context, with Details) (Result, error) {
 	outcomes, err := s.render(ctx, with)
 	if err != nil {
 		return Result{}, err

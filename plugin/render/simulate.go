@@ -17,7 +17,6 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
-	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
 	"github.com/function-chroma/function-chroma/plugin/preview"
@@ -170,7 +169,7 @@ func (s *Cluster) pvcOf(object manifest.Object) []*unstructured.Unstructured {
 // report a Chroma from kubectl get as one that has lost its PVC.
 func (s *Cluster) hasState(object manifest.Object) bool {
 	hasPVC := store.Text(object.Unstructured, "status", "pvc") != ""
-	return len(s.observed) > 0 || len(s.pvcOf(object)) > 0 || !hasPVC && s.running[NamespaceOf(object.Unstructured)]
+	return len(s.pvcOf(object)) > 0 || !hasPVC && s.running[NamespaceOf(object.Unstructured)]
 }
 
 // AsNew is an object without the fields that only a cluster sets. The API server ignores them when it creates the object.
@@ -189,7 +188,7 @@ func AsNew(object *unstructured.Unstructured) *unstructured.Unstructured {
 func (s *Cluster) prepare(composites []manifest.Object, details Details) (*preview.Simulation, error) {
 	namespace := NamespaceOf(composites[0].Unstructured)
 	// The function reads the managed fields of objects from a real cluster, and a quick simulation does not keep them.
-	quick := details == Details{} && len(s.observed) == 0 && !s.running[namespace]
+	quick := details == Details{} && !s.running[namespace]
 	setting := preview.Setting{
 		Claims: s.claims, Inputs: s.inputsOf(composites), Environment: s.environment(), Others: s.Others, Quick: quick,
 	}
@@ -254,20 +253,7 @@ func (s *Cluster) place(run *preview.Simulation, object manifest.Object) error {
 	}
 	composite.SetOwnerReferences(nil) // The garbage collector would miss the owners.
 	s.defaults.Default(composite.Object)
-	switch {
-	case len(s.observed) == 0:
-		return run.Place(composite)
-	case len(s.Composites) > 1:
-		return exit.Errorf(exit.Usage, "--observed is for one composite, and the files have %d", len(s.Composites))
-	case s.isClaim(object):
-		return exit.Errorf(exit.Usage, "a claim composes nothing. For --observed, give its %s to -f", chroma.KindXChroma)
-	}
-	var composed []*unstructured.Unstructured
-	for _, o := range s.observed {
-		o.Complete(NamespaceOf(composite))
-		composed = append(composed, o.Unstructured)
-	}
-	return run.PlaceComposed(composite, composed...)
+	return run.Place(composite)
 }
 
 // NamespaceOf the objects that a composite composes.

@@ -4,8 +4,6 @@ package rollout
 import (
 	"cmp"
 	"context"
-	"fmt"
-	"io"
 	"slices"
 	"strings"
 
@@ -15,7 +13,6 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/exit"
-	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/factory"
 )
 
@@ -36,27 +33,7 @@ func (s *Selection) AddFlags(flags *pflag.FlagSet, verb string) {
 // AddScopeFlags adds --all-namespaces and --selector.
 func (s *Selection) AddScopeFlags(flags *pflag.FlagSet, verb string) {
 	factory.AllNamespacesFlag(flags, &s.AllNamespaces)
-	flags.StringVarP(&s.Selector, "selector", "l", "", verb+" only Chromas with these labels")
-}
-
-// JoinSelectors lets a repeated --selector need all of its labels. In check, the last one counts, as in earlier
-// releases.
-func (s *Selection) JoinSelectors(flags *pflag.FlagSet) {
-	flags.Lookup("selector").Value = &selectorFlag{text: &s.Selector}
-}
-
-// LastSelector lets only the last --selector count. The function that it returns runs after parsing, and warns
-// about the others.
-func (s *Selection) LastSelector(flags *pflag.FlagSet) func(warnings io.Writer) {
-	given := &selectorFlag{text: &s.Selector}
-	flags.Lookup("selector").Value = given
-	return func(warnings io.Writer) {
-		if len(given.parts) > 1 {
-			s.Selector = given.parts[len(given.parts)-1]
-			_, _ = fmt.Fprintf(warnings, "warning: only the last --selector counts in upgrade check. "+
-				"To need all labels, as plan and apply do, use: -l %s\n", finding.Quote(given.String()))
-		}
-	}
+	flags.VarP(&selectorFlag{text: &s.Selector}, "selector", "l", verb+" only Chromas with these labels")
 }
 
 // A selectorFlag joins its values. In kubectl only the last one counts, which would upgrade more Chromas.

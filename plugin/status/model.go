@@ -64,7 +64,6 @@ func Of(v *live.View) Model {
 	model := Model{Status: out}
 	judge(v, &model, conditions)
 	addOtherProblems(v, &model, conditions)
-	addDeprecated(v, &model.Status)
 	return model
 }
 

@@ -50,10 +50,6 @@ type Status struct {
 	Data *Data `json:"data,omitempty"`
 	// The PVC of a single-node Chroma.
 	PVC *PVC `json:"pvc,omitempty"`
-	// The same as pvc.
-	//
-	// Deprecated: Use PVC.
-	Claim *Claim `json:"claim,omitempty"`
 	// What the volume of a single-node Chroma has. Missing if the agent does not answer.
 	Volume *Volume `json:"volume,omitempty"`
 	// How far a single-node Chroma has grown. Missing without spec.storage.maxSize and spec.maxMemory.
@@ -76,10 +72,6 @@ type Status struct {
 	Vald *Vald `json:"vald,omitempty"`
 	// The composed resources. For a distributed Chroma only with --verbose.
 	Resources []Resource `json:"resources,omitempty"`
-	// A summary of the conditions: Server, Record and Spec, or Postgres, Bucket and Chart for a distributed Chroma.
-	//
-	// Deprecated: Use Conditions and Decision.
-	Checks []Check `json:"checks,omitempty"`
 
 	// The conditions in the status of the object.
 	Conditions []Condition `json:"conditions,omitempty"`

@@ -36,7 +36,6 @@ type checker struct {
 	// server is the client with a token for the server of the Chroma.
 	server  *cluster.Client
 	results []v1.Check
-	more    More
 
 	filenames []string
 	// namespace and account of Crossplane.
@@ -45,15 +44,9 @@ type checker struct {
 	output             string
 }
 
-// More checks of a composite, which may not exist yet. The input has the settings of the function.
-type More func(ctx context.Context, client *cluster.Client, xr *unstructured.Unstructured, input map[string]any) []v1.Check
-
 // New command.
-func New(f factory.Factory) *cobra.Command { return NewWith(f, nil) }
-
-// NewWith more checks.
-func NewWith(f factory.Factory, more More) *cobra.Command {
-	c := &checker{factory: f, more: more}
+func New(f factory.Factory) *cobra.Command {
+	c := &checker{factory: f}
 	command := &cobra.Command{
 		Use:   "check [NAME | vor/NAME] [-f FILE]",
 		Short: "Check the cluster, or that a Chroma or a Vald works",
@@ -135,12 +128,6 @@ func (c *checker) addf(name, result, format string, args ...any) {
 	c.results = append(c.results, v1.Check{Name: name, Result: result, Message: fmt.Sprintf(format, args...)})
 }
 
-func (c *checker) addMore(ctx context.Context, xr *unstructured.Unstructured, input map[string]any) {
-	if c.more != nil && xr != nil {
-		c.results = append(c.results, c.more(ctx, c.client, xr, input)...)
-	}
-}
-
 // running Chroma.
 func (c *checker) running(ctx context.Context, argument string) error {
 	client, object, err := live.Object(ctx, c.factory, argument)
@@ -173,7 +160,6 @@ func (c *checker) running(ctx context.Context, argument string) error {
 		v.ReadFrontend(ctx, client)
 	}
 	c.needs(ctx, v.Object)
-	c.addMore(ctx, v.XR, v.Input())
 	c.tokens(ctx, v)
 	authorized, err := live.Authorize(ctx, client, v.Pod)
 	c.gateway(ctx, v, authorized)
@@ -211,7 +197,6 @@ func (c *checker) planned(ctx context.Context) error {
 	}
 	for _, object := range objects {
 		c.needs(ctx, object)
-		c.addMore(ctx, object, nil)
 	}
 	return err
 }

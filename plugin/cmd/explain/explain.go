@@ -23,11 +23,6 @@ import (
 
 // New command.
 func New(f factory.Factory) *cobra.Command {
-	return NewWith(f, func(name string) string { return name })
-}
-
-// NewWith a function that gives the current name of a reason.
-func NewWith(f factory.Factory, current func(string) string) *cobra.Command {
 	return &cobra.Command{
 		Use:   "explain REASON | CONDITION | ALERT | NAME | vor/NAME",
 		Short: "Explain a problem, a reason or an alert, and how to fix it",
@@ -51,7 +46,7 @@ Only the name of an object needs a connection to the cluster.`,
   kubectl chroma explain demo`,
 		Args: factory.Arguments(1, 1, "a reason or a name"),
 		RunE: func(command *cobra.Command, args []string) error {
-			found, err := find(command.Context(), f, current(args[0]), current)
+			found, err := find(command.Context(), f, args[0])
 			if err != nil {
 				return err
 			}
@@ -98,7 +93,7 @@ func names(match func(string) bool) []string {
 
 // find the explanations for an argument. Reasons begin with a capital letter, names of objects never do. A reason in lower case, a
 // status code or a field is found if no object has the name.
-func find(ctx context.Context, f factory.Factory, argument string, current func(string) string) ([]explanation, error) {
+func find(ctx context.Context, f factory.Factory, argument string) ([]explanation, error) {
 	if argument == "" {
 		return nil, exit.Errorf(exit.Usage, "name a reason or a Chroma")
 	}
@@ -114,7 +109,7 @@ func find(ctx context.Context, f factory.Factory, argument string, current func(
 	view, err := read(ctx, f, argument)
 	switch {
 	case err == nil:
-		return conditionsOf(view, current)
+		return conditionsOf(view)
 	case len(found) > 0:
 		return explainName(found[0]), nil
 	}
@@ -175,11 +170,10 @@ func explainName(name string) []explanation {
 }
 
 // conditionsOf an object, explained, with the fixes for this object. A condition that is good needs no fix.
-func conditionsOf(view *live.View, current func(string) string) ([]explanation, error) {
+func conditionsOf(view *live.View) ([]explanation, error) {
 	var out []explanation
 	conditions, _ := view.WithFault(live.Conditions(view.Object))
 	for _, condition := range status.WorstFirst(view, conditions) {
-		condition.Reason = current(condition.Reason)
 		// Two conditions with the same message have the same finding, and only the function's own answer has it as data.
 		if answer := view.Answer.Condition(condition.Type); answer.Reason == condition.Reason && answer.Message == condition.Message {
 			condition = answer

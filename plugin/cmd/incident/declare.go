@@ -17,12 +17,10 @@ import (
 type declareOptions struct {
 	change.Options
 	version string
-	force   *bool
 }
 
-// NewDeclare command. With force, it also writes a declaration that the function ignores.
-func NewDeclare(f factory.Factory, force *bool) *cobra.Command {
-	o := &declareOptions{Factory: f, force: force}
+func newDeclare(f factory.Factory) *cobra.Command {
+	o := &declareOptions{Factory: f}
 	command := o.Command(&cobra.Command{
 		Use:   "declare NAME --version VERSION",
 		Short: "Declare the highest version that has run on the data",
@@ -52,15 +50,10 @@ func (o *declareOptions) decide(_ context.Context, v *live.View) (change.Action,
 		return change.Action{}, exit.Errorf(exit.Refused, "%s has no open incident: the version of its data is known", name)
 	}
 	value := o.version + "/" + record.Incident
-	var notes []string
 	if _, err := record.Declare(value); err != nil {
-		if !*o.force {
-			return change.Action{}, exit.With(exit.Refused, err)
-		}
-		notes = append(notes, "the function will ignore the annotation: "+err.Error())
+		return change.Action{}, exit.With(exit.Refused, err)
 	}
 	return o.WithEdit(change.Action{
-		Notes:       notes,
 		Explanation: "If this version is too low, an older server can open data that a newer server has written.",
 		Question:    fmt.Sprintf("Declare %s as the highest version that has run on the data of %s (incident %s)?", o.version, name, record.Incident),
 		Chroma:      v.Object,

@@ -25,7 +25,7 @@ Until a user declares the highest version that has run, the function does not st
 		Example: `  kubectl chroma incident list -A
   kubectl chroma incident show demo
   kubectl chroma incident declare demo --version 1.5.9`,
-	}, newList(f), newShow(f), NewDeclare(f, new(false)))
+	}, newList(f), newShow(f), newDeclare(f))
 }
 
 func newList(f factory.Factory) *cobra.Command {

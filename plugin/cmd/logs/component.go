@@ -12,8 +12,8 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/change"
 )
 
-// Components of all versions of distributed Chroma, each once.
-func Components() []chart.Component {
+// allComponents of all versions of distributed Chroma, each once.
+func allComponents() []chart.Component {
 	var out []chart.Component
 	for _, version := range distributed.Versions() {
 		for _, one := range version.Components {
@@ -25,8 +25,8 @@ func Components() []chart.Component {
 	return out
 }
 
-// FindComponent by its name in the spec, or by the name of its workload: queryService or query-service.
-func FindComponent(among []chart.Component, name string) (chart.Component, error) {
+// findComponent by its name in the spec, or by the name of its workload: queryService or query-service.
+func findComponent(among []chart.Component, name string) (chart.Component, error) {
 	names := make([]string, 0, len(among))
 	for _, one := range among {
 		if name == one.Name || name == one.Workload || name == strings.TrimPrefix(one.Workload, "rust-") {
@@ -37,7 +37,7 @@ func FindComponent(among []chart.Component, name string) (chart.Component, error
 	return chart.Component{}, exit.Errorf(exit.Usage, "unknown component %q. The components are: %s", name, strings.Join(names, ", "))
 }
 
-// WithoutComponents is the error about --component for a single-node Chroma.
-func WithoutComponents(object *unstructured.Unstructured) error {
+// withoutComponents is the error about --component for a single-node Chroma.
+func withoutComponents(object *unstructured.Unstructured) error {
 	return exit.Errorf(exit.Usage, "%s has one server and no components: omit --component", change.Name(object))
 }

@@ -125,7 +125,7 @@ func (o *options) print(ctx context.Context, client *cluster.Client, pods []*uns
 func (o *options) pods(ctx context.Context, client *cluster.Client, object *unstructured.Unstructured) ([]*unstructured.Unstructured, error) {
 	if live.Text(object, "spec", "mode") != string(chroma.ModeDistributed) {
 		if o.component != "" {
-			return nil, WithoutComponents(object)
+			return nil, withoutComponents(object)
 		}
 		pod, err := client.Find(ctx, cluster.Pod(), object.GetNamespace(), chroma.PodName(object.GetName()))
 		if pod == nil {
@@ -133,9 +133,9 @@ func (o *options) pods(ctx context.Context, client *cluster.Client, object *unst
 		}
 		return []*unstructured.Unstructured{pod}, nil
 	}
-	wanted := append(Components(), chart.Component{Name: "migration", Workload: strings.TrimSuffix(chart.MigrationPrefix, "-")})
+	wanted := append(allComponents(), chart.Component{Name: "migration", Workload: strings.TrimSuffix(chart.MigrationPrefix, "-")})
 	if o.component != "" {
-		one, err := FindComponent(wanted, o.component)
+		one, err := findComponent(wanted, o.component)
 		if err != nil {
 			return nil, err
 		}

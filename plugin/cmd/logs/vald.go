@@ -15,7 +15,7 @@ func (o *options) runVald(ctx context.Context, name release.Name) error {
 	}
 	var workloads []string
 	if of := vald.Values(); o.component != "" {
-		one, err := FindComponent([]chart.Component{
+		one, err := findComponent([]chart.Component{
 			{Name: "agent", Workload: of.Agents().Name},
 			{Name: "gateway", Workload: of.Gateway().Name},
 			{Name: "discoverer", Workload: of.Text("discoverer.name", "vald-discoverer")},

@@ -55,7 +55,7 @@ crossplane composition render shows the same objects. The files have no value of
 	}
 	o.AddFlags(command)
 	flags := command.Flags()
-	o.AddExistingFlags(flags)
+	o.AddRequiredFlag(flags)
 	flags.BoolVar(&o.trace, "trace", false, "print each reconciliation instead of the objects")
 	factory.OneOf(flags, &o.output, "output", "o", "print the objects as `yaml|json|name`",
 		terminal.YAML, terminal.JSON, formatName)
@@ -77,7 +77,7 @@ func (o *options) run(ctx context.Context, f factory.Factory) error {
 	if err != nil {
 		return err
 	}
-	result, err := cluster.Run(ctx, with, f.Streams.ErrOut)
+	result, err := cluster.Run(ctx, with)
 	if err != nil {
 		return err
 	}

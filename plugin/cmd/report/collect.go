@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"path"
 	"runtime/debug"
 	"slices"
@@ -26,8 +25,6 @@ type collector struct {
 	view   *live.View
 	zip    *zip.Writer
 	notes  []string
-	// documents to add, by file name.
-	documents map[string]any
 }
 
 func (c *collector) note(err error) {
@@ -47,9 +44,6 @@ func (c *collector) collect(ctx context.Context, to io.Writer, logs bool) error 
 		return err
 	}
 	err = errors.Join(c.file("version.txt", []byte(version)), c.file("status.txt", text), c.file("status.yaml", document))
-	for _, name := range slices.Sorted(maps.Keys(c.documents)) {
-		err = errors.Join(err, c.document(name, c.documents[name]))
-	}
 	secrets, objects := c.secrets(ctx), c.objects()
 	pods := slices.DeleteFunc(slices.Clone(objects), func(o *unstructured.Unstructured) bool { return o.GetKind() != cluster.Pod().Kind })
 	for _, folder := range []struct {

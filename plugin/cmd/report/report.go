@@ -15,16 +15,8 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/live/target"
 )
 
-// Documents of a view for the report, by file name.
-type Documents func(*live.View) map[string]any
-
 // New command.
 func New(f factory.Factory) *cobra.Command {
-	return NewWith(f, func(*live.View) map[string]any { return nil })
-}
-
-// NewWith returns the command whose reports have more documents.
-func NewWith(f factory.Factory, more Documents) *cobra.Command {
 	var name string
 	var logs bool
 	command := &cobra.Command{
@@ -56,7 +48,7 @@ messages, names and addresses are unchanged.`,
 			if name == "" {
 				name = fmt.Sprintf("chroma-report-%s-%s.zip", namespace, of.Name)
 			}
-			c := &collector{client: client, view: view, notes: view.Notes, documents: more(view)}
+			c := &collector{client: client, view: view, notes: view.Notes}
 			if err := write(command.Context(), f, c, name, logs); err != nil {
 				return fmt.Errorf("cannot write the report: %w", err)
 			}

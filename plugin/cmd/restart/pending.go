@@ -34,7 +34,6 @@ func addPending(command *cobra.Command, o *change.Options) {
 	p, isSet, flags := &pending{Options: o}, false, command.Flags()
 	flags.BoolVar(&isSet, "pending", false, "restart all Chromas of the namespace that have an outdated agent")
 	p.selection.AddScopeFlags(flags, "with --pending, restart")
-	p.selection.JoinSelectors(flags)
 	flags.Lookup("timeout").Usage = "how long to wait for each Chroma, like 10m; 0 means no limit"
 	needsName, restartOne := command.Args, command.RunE
 	command.Args = func(command *cobra.Command, args []string) error {

@@ -11,16 +11,8 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
 
-// Instead is another action than the restart of a single-node server. Nil: there is none.
-type Instead func(context.Context, *change.Options, *live.View) (*change.Action, error)
-
 // New command.
 func New(f factory.Factory) *cobra.Command {
-	return NewWith(f, func(context.Context, *change.Options, *live.View) (*change.Action, error) { return nil, nil })
-}
-
-// NewWith another action that comes first.
-func NewWith(f factory.Factory, instead Instead) *cobra.Command {
 	o := &change.Options{Factory: f}
 	command := o.Command(&cobra.Command{
 		Use:   "restart (NAME | --pending)",
@@ -39,12 +31,7 @@ healthy or cannot restart, restarts the others, and then exits with 3.`,
   kubectl chroma restart --pending -A --dry-run=client
   kubectl chroma restart --pending -A -l tier=test`,
 	}, func(ctx context.Context, v *live.View) (change.Action, error) {
-		switch other, err := instead(ctx, o, v); {
-		case err != nil:
-			return change.Action{}, err
-		case other != nil:
-			return *other, nil
-		case v.Distributed():
+		if v.Distributed() {
 			return tiers(ctx, o, v)
 		}
 		return change.Restart(ctx, o, v)

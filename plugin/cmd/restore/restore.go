@@ -96,9 +96,6 @@ waits without --wait. Of a distributed Chroma, a new Chroma gets only spec.acces
 			if len(args) > 0 {
 				snapshot = args[0]
 			}
-			if command.Flags().Changed("agent-image") {
-				fmt.Fprintln(o.Streams.ErrOut, "note: --agent-image has no effect, because the function runs the restore")
-			}
 			if command.Flags().Changed("at") { // An empty value must not restore the latest backup.
 				if err := o.readMoment(snapshot); err != nil {
 					return err
@@ -124,8 +121,6 @@ func (o *options) addFlags(command *cobra.Command) {
 	flags.StringVar(&o.account, "service-account", "", "`name` of the ServiceAccount for the restore")
 	flags.StringVar(&o.size, "size", "", "`size` of the new volume, like 10Gi")
 	flags.StringVar(&o.image, "image", "", "`image` of the new Chroma, or only its version")
-	flags.String("agent-image", "", "has no effect")
-	_ = flags.MarkHidden("agent-image") // The flag exists.
 	flags.BoolVar(&o.onlyMissing, "only-missing", false, "write only the records that the target lacks")
 	flags.BoolVar(&o.overwrite, "overwrite", false, "also overwrite records that differ")
 	flags.BoolVar(&o.cancel, "cancel", false, "end the restore of the object in --into")

@@ -33,7 +33,7 @@ func TestFilesOfUsers(t *testing.T) {
 	const plain = head + "spec: {storage: {size: 1Gi}, " + memoryLimit + "}\n"
 	distributed := read("distributed-with-resources.yaml")
 	// kubectl get prints a Chroma and its objects without managed fields.
-	exported := regexp.MustCompile(`(?m)^  managedFields:\n(  [- ] .*\n)+`).ReplaceAllString(read("../3e111a46/ready.yaml"), "")
+	exported := regexp.MustCompile(`(?m)^  managedFields:\n(  [- ] .*\n)+`).ReplaceAllString(read("get-with-objects.yaml"), "")
 	cases := []struct {
 		command, stdin string
 		code           exit.Code
@@ -53,15 +53,15 @@ func TestFilesOfUsers(t *testing.T) {
 			`"field": "metadata.namepsace"`, "has no kind chroma.", "chromadotnet.com/v1alpha1 has no kind Chroma.", `"level": "error"`,
 		}},
 		{command: "lint -f nested-flow-9000.yaml", code: exit.Error, want: []string{"more than 100 levels"}},
-		{command: "lint -f input-claims.yaml -f distributed-with-resources.yaml -f vald-agent-pool-zero.yaml -f vald-index-replicas.yaml -o json", want: []string{
-			"claims is the old name of pvcs", "SingleNodeFields", "AgentPoolEmpty", "TooFewAgents", `"level": "warning"`,
+		{command: "lint -f distributed-with-resources.yaml -f vald-agent-pool-zero.yaml -f vald-index-replicas.yaml -o json", want: []string{
+			"SingleNodeFields", "AgentPoolEmpty", "TooFewAgents", `"level": "warning"`,
 		}},
 		{command: "lint -f -", stdin: plain + plain, want: []string{"warning: standard input:6: PartIgnored: kind: line 6 repeats this key of line 2"}},
 		{command: "lint -f -", stdin: strings.Replace(plain, "Chroma", "chroma", 1), code: exit.Refused, want: []string{"has no kind chroma"}},
 		{command: "lint -f -", stdin: plain + "---\napiVersion: v1\nkind: Secret\nmetadata: {name: a, namespace: b}\nstringData: {pin: 4711}\n", code: exit.Refused, want: []string{"Secret b/a: InvalidObject: .stringData.pin: expected string" + quotes}},
 		{command: "lint -f - -f ../render/inputs/composition-other.yaml", stdin: plain, want: []string{fine}},
 		{command: "lint -f - -f ../render/inputs/pvc.yaml", stdin: head + "spec: {image: 'docker.io/chromadb/chroma:1.5.8', storage: {size: 10Gi}}\n", code: exit.Refused, want: []string{"Downgrade"}},
-		{command: "lint -f ../3e111a46/ready.yaml", want: []string{unlimited}},
+		{command: "lint -f get-with-objects.yaml", want: []string{unlimited}},
 		{command: "lint -f -", stdin: exported, want: []string{unlimited}},
 		{command: "lint -f -", stdin: plain + "---\napiVersion: v1\nkind: Pod\nmetadata: {name: a}\nspec:\n---\napiVersion: v1\nkind: PersistentVolumeClaim\nmetadata: {name: demo-1}\nspec:\n", code: exit.Refused, want: []string{"spec.resources.requests.storage"}},
 		{command: "render -f namespace-number.yaml", code: exit.Refused, want: []string{"metadata.namespace: must be a string"}},
@@ -73,8 +73,6 @@ func TestFilesOfUsers(t *testing.T) {
 			command: "render -f - -o name", code: exit.Unhealthy, want: []string{"does not become ready"},
 			stdin: plain + "---\n" + strings.Replace(plain, "demo", "second", 1) + "---\napiVersion: v1\nkind: ResourceQuota\nmetadata: {name: a}\nspec: {hard: {pods: '1'}}\n",
 		},
-		{command: "render -f - --observed ../render/inputs/observed-config.yaml --trace", stdin: plain, want: []string{"--observed is deprecated", "changes  ConfigMap default/demo-config"}},
-		{command: "render -f - --observed ../render/inputs/pvc.yaml", stdin: plain, code: exit.Refused, want: []string{"Give other objects with --required"}},
 	}
 	for _, tc := range cases {
 		t.Run(tc.command, func(t *testing.T) {

@@ -9,7 +9,6 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/function-chroma/function-chroma/internal/exit"
-	"github.com/function-chroma/function-chroma/plugin/cmd/deprecated"
 	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/terminal"
 )
@@ -55,7 +54,7 @@ func newOptions(root *cobra.Command) *cobra.Command {
 		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			flags := root.PersistentFlags()
-			flags.VisitAll(func(flag *pflag.Flag) { flag.Hidden = deprecated.Is(flag) })
+			flags.VisitAll(func(flag *pflag.Flag) { flag.Hidden = false })
 			_, err := fmt.Fprintf(c.OutOrStdout(), "All commands take these flags:\n\n%s\n%s\n", usages(flags), exit.Help)
 			return err
 		},

@@ -120,7 +120,10 @@ func startJob(
 	server.Fault = func(w http.ResponseWriter, r *http.Request) bool {
 		return fault != nil && fault(w, r) || backupJobOf("Failed")(w, r)
 	}
-	arguments := strings.Fields(line + " --agent-image example.org/agent -n default")
+	arguments := strings.Fields(line + " -n default")
+	if arguments[0] == "copy" {
+		arguments = append(arguments, "--agent-image", "example.org/agent")
+	}
 	got := fixture.Run(t, server, "", arguments...)
 	for _, request := range beyond(t, arguments[0], server.Requests()) {
 		t.Errorf("the table of permissions does not name %q", request)

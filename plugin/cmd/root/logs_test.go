@@ -59,7 +59,7 @@ func TestLogs(t *testing.T) {
 				return true
 			}
 			got := fixture.Run(t, server, "", strings.Fields("logs demo "+tc.args)...)
-			if diff := cmp.Diff(tc.want, got.Out); diff != "" || got.Code != tc.code || strings.Contains(got.Err, "deprecated") {
+			if diff := cmp.Diff(tc.want, got.Out); diff != "" || got.Code != tc.code {
 				t.Errorf("want exit code %d, -want, +got:\n%s\n%s", tc.code, diff, got)
 			}
 		})

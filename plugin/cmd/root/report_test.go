@@ -68,10 +68,10 @@ func TestReport(t *testing.T) {
 	files := reported(t, server)
 	want := []string{
 		"crossplane/compositionrevision-chromas.chroma.chromadotnet.org-0000001.yaml", "crossplane/function-function-chroma.yaml",
-		"crossplane/functionrevision-function-chroma-abc.yaml", "events.yaml", "logs/demo-1.log", "logs/demo-1.previous.log",
+		"crossplane/functionrevision-function-chroma-abc.yaml", "logs/demo-1.log", "logs/demo-1.previous.log",
 		"objects/chroma-demo.yaml", "objects/configmap-demo-config.yaml", "objects/object-demo-pvc.yaml", "objects/object-demo-version-record.yaml",
 		"objects/persistentvolumeclaim-demo-1.yaml", "objects/pod-demo-1.yaml", "objects/service-demo-rw.yaml", "status.txt", "status.yaml",
-		"surroundings/node-node-1.yaml", "surroundings/storageclass-standard.yaml", "version.txt", "version.yaml",
+		"surroundings/node-node-1.yaml", "surroundings/storageclass-standard.yaml", "version.txt",
 	}
 	if diff := cmp.Diff(want, slices.Sorted(maps.Keys(files))); diff != "" {
 		t.Errorf("files of the report: -want, +got:\n%s", diff)

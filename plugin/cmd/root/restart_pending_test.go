@@ -149,7 +149,7 @@ func TestRestartPendingRefusesFlags(t *testing.T) {
 	for args, want := range map[string]string{
 		"": "a name", "-A": "need --pending", "demo -l a=b": "need --pending", "demo --pending": "a name cannot",
 		"--pending --selector=": "is empty", "--pending -A -n one": "would restart the other namespaces",
-		"--pending --wait=false": "needs a name", "--pending --component logService": "component",
+		"--pending --wait=false": "needs a name",
 	} {
 		if got := fixture.Run(t, nil, "", strings.Fields("restart "+args)...); got.Code != exit.Usage || !strings.Contains(got.Err, want) {
 			t.Errorf("restart %s: want a usage error with %q, got:\n%s", args, want, got)

@@ -94,8 +94,6 @@ func TestRestoreRecords(t *testing.T) {
 			"latest --into vor/demo", "could lose the vectors at its next start", exit.Refused, 0, nil),
 		"UnknownIndex": of("A restore needs no answer from the Pods.", "vald-saved", inTurn(vald, loadsOtherIndex, silent),
 			"latest --into vor/demo --dry-run client", "is unknown: cannot ask vald-agent-0", exit.Fine, 0, nil),
-		"AgentImage": of("The flag stays.", "tokens", nil,
-			"latest --into demo --agent-image a --dry-run client", "has no effect", exit.Fine, 0, nil),
 		"ChoiceOfFiles": of("A volume is restored whole.", "tokens", nil,
 			"latest --name other --collection a", "collection", exit.Usage, 0, nil),
 		"BothWays": of("The flags contradict each other.", "tokens", nil,

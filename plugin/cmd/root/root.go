@@ -18,7 +18,6 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/cmd/copying"
 	"github.com/function-chroma/function-chroma/plugin/cmd/create"
 	"github.com/function-chroma/function-chroma/plugin/cmd/deletion"
-	"github.com/function-chroma/function-chroma/plugin/cmd/deprecated"
 	"github.com/function-chroma/function-chroma/plugin/cmd/explain"
 	"github.com/function-chroma/function-chroma/plugin/cmd/hibernate"
 	"github.com/function-chroma/function-chroma/plugin/cmd/history"
@@ -71,7 +70,6 @@ func New(streams genericiooptions.IOStreams, getenv func(string) string, now fun
 	plugin.SetHelpCommand(newHelp(plugin))
 	plugin.SetHelpFunc(func(of *cobra.Command, _ []string) { _, _ = fmt.Fprint(streams.Out, help(of)) })
 	version.AddFlag(plugin)
-	deprecated.Attach(plugin, f)
 	complete(plugin, f)
 	return plugin
 }

@@ -116,7 +116,7 @@ func TestStatusWithoutServerSideTable(t *testing.T) {
 		"Hangs":          {reason: "The API server does not answer in time.", fault: fixture.Hang("/chromas"), args: []string{"status", "demo", "--request-timeout", "200ms"}, code: exit.TimedOut, want: "no answer within 200ms"},
 		"NoPods":         {reason: "What cannot be read is a line in an otherwise complete status.", fault: fixture.Forbid("/pods"), args: []string{"status", "demo"}, code: exit.Fine, want: `cannot get resource "pods"`},
 		"EventsHang":     {reason: "A part that hangs is cut, and is a line.", fault: fixture.Hang("/events"), args: []string{"status", "demo", "--request-timeout", "200ms"}, code: exit.Fine, want: "cannot list Event"},
-		"Format":         {reason: "An unknown format is a usage error.", args: []string{"status", "demo", "-o", "toml"}, code: exit.Usage, want: "must be json or yaml"},
+		"Format":         {reason: "An unknown format is a usage error.", args: []string{"status", "demo", "-o", "toml"}, code: exit.Usage, want: "must be json or yaml or wide or name"},
 		"NoReleases":     {reason: "That Vald cannot be read is a note under the table.", fault: fixture.Forbid("/valdoperatorreleases"), args: []string{"status"}, code: exit.Fine, want: `Note: cannot list ValdOperatorRelease`},
 		"NoFunctions":    {reason: "So is what works on the objects.", fault: fixture.Forbid("/functions"), args: []string{"status"}, code: exit.Fine, want: `cannot get resource "functions"`},
 		"Watch":          {reason: "Only one object is waited for.", args: []string{"status", "-w", "--timeout", "1m"}, code: exit.Usage, want: "--timeout is for --watch with a name"},

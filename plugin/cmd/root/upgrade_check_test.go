@@ -314,15 +314,6 @@ func TestPlanAsADocument(t *testing.T) {
 	}
 }
 
-func TestCheckWarnsOfSeveralSelectors(t *testing.T) {
-	for selectors, warns := range map[string]bool{"-l tier=none -l !tier": true, "-l !tier": false} {
-		got := fixture.Run(t, fixture.Serve(t, fixture.Load(t, "ready")...), "", strings.Fields("upgrade check --image 1.5.9 "+selectors)...)
-		if !strings.Contains(got.Out, "demo") || strings.Contains(got.Err, "only the last --selector counts") != warns {
-			t.Errorf("%s: want the Chroma of the last selector, and a warning: %t, got:\n%s", selectors, warns, got)
-		}
-	}
-}
-
 func TestWayBackRestoresWithOldImage(t *testing.T) {
 	skip.Below(t, level.Merge)
 	for _, command := range []string{"check", "plan", "apply --check-registry=false --dry-run client"} {

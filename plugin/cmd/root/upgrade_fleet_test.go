@@ -556,7 +556,8 @@ func TestFleetUsageErrors(t *testing.T) {
 }
 
 func TestRepeatedSelector(t *testing.T) {
-	for command, want := range map[string]string{"check": "c=d", "plan": "a=b,c=d", "apply": "a=b,c=d"} {
+	const want = "a=b,c=d"
+	for _, command := range []string{"check", "plan", "apply"} {
 		server, query := fixture.Serve(t), ""
 		server.Fault = func(_ http.ResponseWriter, r *http.Request) bool {
 			if selector := r.URL.Query().Get("labelSelector"); selector != "" {

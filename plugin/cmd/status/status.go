@@ -14,11 +14,16 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/function-chroma/function-chroma/internal/exit"
-	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/live/target"
 	"github.com/function-chroma/function-chroma/plugin/status"
 	"github.com/function-chroma/function-chroma/plugin/terminal"
+)
+
+// The values of --output that kubectl get has, beside the documents.
+const (
+	formatWide = "wide"
+	formatName = "name"
 )
 
 type options struct {
@@ -49,8 +54,12 @@ For a ValdOperatorRelease, the command forwards a port to each agent, and shows 
 The plugin also runs its own copy of the function, so it can show a problem before the conditions do.
 
 With a name, the command exits with 4 if the server is not ready or Crossplane does not reconcile it. With --watch, it
-ends when the server is ready and has the latest spec. It exits with 3 if the function refuses the latest spec.`,
+ends when the server is ready and has the latest spec. It exits with 3 if the function refuses the latest spec.
+
+Without a name, --watch prints the table again after each change, until you interrupt it.
+--output wide is the same as --verbose. --output name prints only the kinds and the names.`,
 		Example: `  kubectl chroma status                 # all Chromas of the namespace
+  kubectl chroma status -A -w -o wide   # follow all, with more columns
   kubectl chroma status demo            # one Chroma in detail, with fixes
   kubectl chroma status demo --verbose  # with composed resources and events
   kubectl chroma status demo --watch    # follow an upgrade
@@ -67,15 +76,17 @@ ends when the server is ready and has the latest spec. It exits with 3 if the fu
 	flags := command.Flags()
 	flags.BoolVarP(&o.all, "all-namespaces", "A", false, "list all namespaces, or find the namespace of a name")
 	flags.StringVarP(&o.selector, "selector", "l", "", "list only objects with these labels, like team=a,tier!=test")
-	flags.BoolVarP(&o.watch, "watch", "w", false,
-		"with a name: print each change until the object is ready and has the latest spec")
+	flags.BoolVarP(&o.watch, "watch", "w", false, "print each change; with a name, end when the object is ready and has the latest spec")
 	flags.DurationVar(&o.timeout, "timeout", 0, "how long --watch waits, like 5m; 0 means no limit")
 	flags.BoolVarP(&o.verbose, "verbose", "v", false, "add the largest collections, all details, conditions and events")
-	factory.OutputFlag(flags, &o.output)
+	factory.OneOf(flags, &o.output, "output", "o", "print `json|yaml|wide|name`", terminal.JSON, terminal.YAML, formatWide, formatName)
 	return command
 }
 
 func (o *options) complete(args []string) error {
+	if o.output == formatWide {
+		o.verbose, o.output = true, ""
+	}
 	if o.verbose {
 		o.Detail = status.Verbose
 	}
@@ -101,12 +112,10 @@ func (o *options) validate() error {
 		return exit.Errorf(exit.Usage, "a name cannot be used with --selector")
 	case invalid != nil:
 		return exit.Errorf(exit.Usage, "--selector: %w", invalid)
-	case o.watch && o.argument == "":
-		return exit.Errorf(exit.Usage, "--watch needs a name. To watch all Chromas: kubectl get chromas -w")
-	case o.timeout != 0 && !o.watch:
-		return exit.Errorf(exit.Usage, "--timeout is for --watch")
+	case o.timeout != 0 && (!o.watch || o.argument == ""):
+		return exit.Errorf(exit.Usage, "--timeout is for --watch with a name")
 	case o.watch && o.output != "":
-		return exit.Errorf(exit.Usage, "--watch cannot be used with --output")
+		return exit.Errorf(exit.Usage, "--watch cannot be used with --output %s", o.output)
 	}
 	return nil
 }
@@ -158,45 +167,14 @@ func (o *options) findNamespace(ctx context.Context) error {
 	return errors.New(text)
 }
 
-func (o *options) print(of status.Model) error {
-	if o.output != "" {
-		return terminal.Document(o.Streams.Out, o.output, of.Status)
-	}
-	_, err := io.WriteString(o.Streams.Out, o.Text(of))
-	return err
-}
-
-// ReadTable returns the objects that match a selector: the document, and the rows with their header.
-func ReadTable(
-	ctx context.Context, f factory.Factory, selector string, all, verbose bool,
-) (v1.StatusList, [][]terminal.Cell, error) {
-	o := &options{Factory: f, selector: selector, all: all, verbose: verbose}
-	if err := cmp.Or(o.complete(nil), o.validate()); err != nil {
-		return v1.StatusList{}, nil, err
-	}
-	list, err := o.List(ctx, selector)
-	return list, o.Rows(list), err
-}
-
-func (o *options) table(ctx context.Context) error {
-	list, err := o.List(ctx, o.selector)
-	if err != nil {
-		return err
-	}
-	streams := o.Streams
-	if o.output != "" {
-		return terminal.Document(streams.Out, o.output, list)
-	}
-	for _, note := range list.Notes {
-		_, _ = fmt.Fprintln(streams.ErrOut, "Note: "+note)
-	}
-	switch {
-	case len(list.Items) > 0:
-		return terminal.Table(streams.Out, o.Rows(list))
-	case o.all:
-		_, _ = fmt.Fprintln(streams.ErrOut, "No Chromas found.")
+func (o *options) print(of status.Model) (err error) {
+	switch o.output {
+	case "":
+		_, err = io.WriteString(o.Streams.Out, o.Text(of))
+	case formatName:
+		_, err = io.WriteString(o.Streams.Out, nameLine(o.Target.Kind.Kind, o.Target.Name))
 	default:
-		_, _ = fmt.Fprintf(streams.ErrOut, "No Chromas found in namespace %s.\n", o.Namespace)
+		err = terminal.Document(o.Streams.Out, o.output, of.Status)
 	}
-	return nil
+	return err
 }

@@ -74,7 +74,6 @@ others, and then exits with 3.`,
 	flags.BoolVar(&o.backup, "backup", false, "back up first, and stop if the backup fails")
 	o.AddForceFlag(flags)
 	o.selection.AddFlags(flags, "upgrade")
-	o.selection.JoinSelectors(flags)
 	flags.IntVar(&o.parallel, "parallel", 1, "upgrades at a time, after the first")
 	factory.OutputFlag(flags, &o.output)
 	o.AddFlags(flags)

@@ -64,8 +64,6 @@ would be after the next apply. The API server checks these files too, in a dry r
 	flags.StringVar(&o.image, "image", "", "the image to check, or only its version, like 1.5.10")
 	flags.StringSliceVarP(&o.filenames, "filename", "f", nil, "files and folders with Chromas; - reads standard input")
 	o.selection.AddFlags(flags, "check")
-	keepLast := o.selection.LastSelector(flags)
-	command.PreRun = func(*cobra.Command, []string) { keepLast(f.Streams.ErrOut) }
 	factory.OutputFlag(flags, &o.output)
 	command.MarkFlagsOneRequired("image", "filename")
 	return command

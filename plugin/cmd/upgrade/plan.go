@@ -79,7 +79,6 @@ with earlier files, and needs no cluster. It exits with 3 if a change is held.`,
 		},
 	}
 	o.selection.AddFlags(command.Flags(), "preview")
-	o.selection.JoinSelectors(command.Flags())
 	command.Flags().StringVar(&o.image, "image", "", "the new image, or only its version, like 1.5.10")
 	o.files.AddSourceFlags(command.Flags(), "changed ValdOperatorReleases")
 	o.files.AddPreviousFlag(command.Flags(), "the earlier version of the files of a Vald")

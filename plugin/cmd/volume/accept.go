@@ -18,13 +18,10 @@ type acceptOptions struct {
 	empty bool
 	// retained is the name of a PersistentVolume.
 	retained string
-	// key of the annotation, if the function reads both.
-	key string
 }
 
-// NewAccept command. It prefers the annotation with this key.
-func NewAccept(f factory.Factory, key string) *cobra.Command {
-	o := &acceptOptions{Factory: f, key: key}
+func newAccept(f factory.Factory) *cobra.Command {
+	o := &acceptOptions{Factory: f}
 	command := o.Command(&cobra.Command{
 		Use:   "accept NAME",
 		Short: "Choose the PVC after a loss, or return to a retained volume",
@@ -86,7 +83,7 @@ func (o *acceptOptions) decide(ctx context.Context, v *live.View) (change.Action
 	action.Explanation = fmt.Sprintf("Lost:  PVC %s, UID %s, version %s", pvc, lost, openedBy(string(status.DataProduct), status.DataVersion, status.DataVersionUnknown))
 	action.Question = fmt.Sprintf("Start %s with an empty PVC?", name)
 	if !o.empty {
-		found, err := Describe(v.PVC)
+		found, err := describe(v.PVC)
 		if err != nil {
 			return change.Action{}, err
 		}
@@ -94,16 +91,5 @@ func (o *acceptOptions) decide(ctx context.Context, v *live.View) (change.Action
 		action.Explanation += fmt.Sprintf("\nFound: PVC %s, UID %s, created %s, version %s", pvc, value, found.Created, openedBy(found.Product, found.Version, found.Unknown))
 		action.Question = fmt.Sprintf("Use this PVC for %s?", name)
 	}
-	return o.WithEdit(action, change.AnnotationEdit(v.Object, map[string]any{o.keyFor(v): value})), nil
-}
-
-// keyFor the function that wrote the status. Earlier releases know only one name of the PVC's UID, and one annotation.
-func (o *acceptOptions) keyFor(v *live.View) string {
-	switch {
-	case live.Text(v.XR, "status", "pvcUID") == "":
-		return chroma.AnnotationAcceptClaim //nolint:staticcheck // The function of the first release reads no other.
-	case live.Text(v.XR, "status", "claimUID") == "":
-		return chroma.AnnotationAcceptPVC
-	}
-	return o.key
+	return o.WithEdit(action, change.AnnotationEdit(v.Object, map[string]any{chroma.AnnotationAcceptPVC: value})), nil
 }

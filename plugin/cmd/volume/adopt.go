@@ -29,7 +29,7 @@ The command refuses a PVC that is in use, because two servers on one volume dama
 		Example: `  kubectl chroma volume adopt demo-1`,
 		Args:    factory.Arguments(1, 1, "the name of a PVC"),
 		RunE: func(command *cobra.Command, args []string) error {
-			return o.Run(command.Context(), func(ctx context.Context) (change.Action, error) { return Adopt(ctx, o, args[0]) })
+			return o.Run(command.Context(), func(ctx context.Context) (change.Action, error) { return adopt(ctx, o, args[0]) })
 		},
 	}
 	o.AddFlags(command.Flags())
@@ -37,8 +37,8 @@ The command refuses a PVC that is in use, because two servers on one volume dama
 	return command
 }
 
-// Adopt decides whether a new Chroma can use a PVC.
-func Adopt(ctx context.Context, o *change.Options, name string) (change.Action, error) {
+// adopt decides whether a new Chroma can use a PVC.
+func adopt(ctx context.Context, o *change.Options, name string) (change.Action, error) {
 	client, namespace, err := o.ClientAndNamespace()
 	if err != nil {
 		return change.Action{}, err

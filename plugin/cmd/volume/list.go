@@ -33,7 +33,7 @@ A PVC that nothing uses was kept when its Chroma was deleted. To use it again, c
   kubectl chroma volume list --unused`,
 		Args: factory.Arguments(0, 0, "no arguments"),
 		RunE: func(command *cobra.Command, _ []string) error {
-			list, err := List(command.Context(), f, all, unused)
+			list, err := listPVCs(command.Context(), f, all, unused)
 			if err != nil {
 				return err
 			}
@@ -46,8 +46,8 @@ A PVC that nothing uses was kept when its Chroma was deleted. To use it again, c
 	return command
 }
 
-// List the PVCs of the namespace or of all namespaces, or only the unused ones. Notes are printed.
-func List(ctx context.Context, f factory.Factory, all, unused bool) ([]v1.RetainedPVC, error) {
+// listPVCs of the namespace or of all namespaces, or only the unused ones. Notes are printed.
+func listPVCs(ctx context.Context, f factory.Factory, all, unused bool) ([]v1.RetainedPVC, error) {
 	client, namespace, err := f.Scope(all)
 	if err != nil {
 		return nil, err
@@ -71,7 +71,7 @@ func find(ctx context.Context, client *cluster.Client, namespace string) ([]v1.R
 	}
 	out := make([]v1.RetainedPVC, 0, len(found))
 	for _, object := range found {
-		pvc, err := Describe(object)
+		pvc, err := describe(object)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -82,8 +82,8 @@ func find(ctx context.Context, client *cluster.Client, namespace string) ([]v1.R
 	return out, notes, nil
 }
 
-// Describe a PVC and its version record.
-func Describe(object *unstructured.Unstructured) (v1.RetainedPVC, error) {
+// describe a PVC and its version record.
+func describe(object *unstructured.Unstructured) (v1.RetainedPVC, error) {
 	pvc := &corev1.PersistentVolumeClaim{}
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, pvc); err != nil {
 		return v1.RetainedPVC{}, fmt.Errorf("cannot read PVC %s: %w", object.GetName(), err)

@@ -66,7 +66,7 @@ func (o *acceptOptions) decideReturn(ctx context.Context, v *live.View) (change.
 		Question:    fmt.Sprintf("Return %s to the data on PersistentVolume %s?", name, o.retained),
 		Write:       c.run,
 		// The server stops before these writes, so a refusal must come first.
-		Edits: []change.Edit{change.AnnotationEdit(v.Object, map[string]any{o.keyFor(v): nil, chroma.AnnotationRestore: nil})},
+		Edits: []change.Edit{change.AnnotationEdit(v.Object, map[string]any{chroma.AnnotationAcceptPVC: nil, chroma.AnnotationRestore: nil})},
 	}, c.checkPermissions(ctx)
 }
 
@@ -232,7 +232,7 @@ func (c *comeback) start(ctx context.Context) error {
 		return err
 	}
 	uid := string(c.view.PVC.GetUID())
-	if err := c.Annotate(ctx, c.view.Object, map[string]any{c.keyFor(c.view): uid}); err != nil {
+	if err := c.Annotate(ctx, c.view.Object, map[string]any{chroma.AnnotationAcceptPVC: uid}); err != nil {
 		return err
 	}
 	err = c.await(ctx, "the server", func(v *live.View) (bool, error) {

@@ -24,16 +24,6 @@ func (u users) add(namespace, pvc, user string) {
 	u[namespace+"/"+pvc] = append(u[namespace+"/"+pvc], user)
 }
 
-// UsersOf some PVCs in a namespace, in the order of the names.
-func UsersOf(ctx context.Context, client *cluster.Client, namespace string, names ...string) ([][]string, error) {
-	all, _, err := usersIn(ctx, client, namespace)
-	out := make([][]string, 0, len(names))
-	for _, name := range names {
-		out = append(out, all.of(namespace, name))
-	}
-	return out, err
-}
-
 // usersIn a namespace; an empty one means all. The notes say what could not be read.
 func usersIn(ctx context.Context, client *cluster.Client, namespace string) (out users, notes []string, err error) {
 	out = users{}

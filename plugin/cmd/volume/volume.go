@@ -4,7 +4,6 @@ package volume
 import (
 	"github.com/spf13/cobra"
 
-	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/plugin/factory"
 )
 
@@ -17,5 +16,5 @@ func New(f factory.Factory) *cobra.Command {
 		Example: `  kubectl chroma volume list -A
   kubectl chroma volume adopt demo-1
   kubectl chroma volume accept demo --new`,
-	}, newList(f), NewAccept(f, chroma.AnnotationAcceptPVC), newAdopt(f))
+	}, newList(f), newAccept(f), newAdopt(f))
 }

@@ -1,25 +1,6 @@
 access: open to everyone who can reach the Service
 apiVersion: plugin.chroma.chromadotnet.org/v1
 attention: Downgrade
-checks:
-- message: it answers its readiness probe
-  name: Server
-  result: passed
-- message: the PVC and the status both have Chroma 1.5.9
-  name: Record
-  result: passed
-- message: 'held back: Downgrade'
-  name: Spec
-  result: warning
-claim:
-  capacity: 10Gi
-  name: demo-1
-  phase: Bound
-  policy: Retain
-  policyInEffect: Retain
-  requested: 10Gi
-  storageClass: standard
-  uid: 2e2ac0ea-0000-4000-8000-00000000000a
 conditions:
 - reason: WatchCircuitClosed
   since: "2026-01-01T00:00:01Z"
