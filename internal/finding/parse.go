@@ -57,9 +57,6 @@ const (
 	SaysDamage         Phrase = "SQLite finds damage in chroma.sqlite3"            // BackupFailure.Damaged
 	SaysSuspectVectors Phrase = "The agent took vectors from a damaged index"      // VolumeStatus.SuspectVectors
 	SaysNotLatest      Phrase = "A restore of latest would stop and ask for an ID" // BackupStatus.NotLatest
-	SaysOnlyFiles      Phrase = "was made through the API"
-	SaysUnknownField   Phrase = "unknown field"
-	SaysUnknownCommand Phrase = "unexpected argument "
 	SaysRestored       Phrase = "Restored "
 	AdvisesCommand     Phrase = "kubectl "
 	AdvisesStatus      Phrase = "kubectl chroma status "

@@ -47,7 +47,7 @@ func Restart(ctx context.Context, o *Options, v *live.View) (Action, error) {
 		}
 		found, err := o.Cluster.Find(ctx, needed.kind, needed.namespace, needed.name)
 		if apierrors.IsForbidden(err) && needed.kind == cluster.ServiceAccount() {
-			continue // The roles of earlier releases lack this permission.
+			continue // This permission is optional.
 		}
 		if err != nil {
 			return Action{}, fmt.Errorf("cannot tell whether the next Pod would be created, so nothing was deleted: %w", err)

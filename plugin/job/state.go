@@ -14,7 +14,6 @@ import (
 	"github.com/function-chroma/function-chroma/function/shared/nodes"
 	"github.com/function-chroma/function-chroma/function/shared/protocol"
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
-	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/finding"
@@ -30,8 +29,6 @@ type End struct {
 	Message string
 	// Code is the exit code of the last Pod. A failure without a code of the agent is exit.Error.
 	Code exit.Code
-	// UnknownFlag says that the agent could not parse its arguments, so it is older than the plugin.
-	UnknownFlag bool
 }
 
 // The state of a Job at one moment.
@@ -87,7 +84,7 @@ func (s state) end() (End, bool) {
 		if protocol.Lingers(one.pod, one.container) {
 			end.Succeeded, done = protocol.PhaseWithoutSidecars(one.pod, one.container) == corev1.PodSucceeded, true
 		}
-		end.Code, end.UnknownFlag = exit.Error, one.endedWith(arguments.CodeOfParser)
+		end.Code = exit.Error
 		if one.endedWith(exit.Refused) || one.endedWith(exit.Unhealthy) {
 			end.Code = exit.Code(one.ended().ExitCode)
 		}

@@ -141,9 +141,6 @@ func (v *View) request(change func(*unstructured.Unstructured) error, environmen
 			return reconcile.Request{}, err
 		}
 	}
-	if v.SingleNode() {
-		renameFormerRoles(request.Observed)
-	}
 	return request, nil
 }
 

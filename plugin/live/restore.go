@@ -36,7 +36,7 @@ func (v *View) LastRestoreRequest() chroma.RestoreRequest {
 	}
 }
 
-// NextRestoreID is the id that a request needs. An older function reports none.
+// NextRestoreID is the id that a request needs. It is empty before the first reconciliation.
 func (v *View) NextRestoreID() string { return Text(v.Reported(), "status", "nextRestoreID") }
 
 // PendingRestore is the request that the function has yet to accept, or nil.

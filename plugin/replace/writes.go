@@ -131,7 +131,7 @@ func NotLatest(v *live.View, cause error) error {
 
 // CheckLatest returns an error if the agent has found that latest does not choose a new backup, which can be nil.
 func CheckLatest(saved *chroma.BackupStatus) error {
-	if saved == nil || !saved.NotLatest && !finding.SaysNotLatest.In(saved.Message) {
+	if saved == nil || !saved.NotLatest {
 		return nil
 	}
 	return exit.Errorf(exit.Unhealthy, "the data is back, and is in the backup %.8s. %s",

@@ -17,7 +17,7 @@ import (
 
 var lossPattern = regexp.MustCompile(`^[0-9a-f]{8,64}$`)
 
-// confirmLoss with a backup. It always waits: an older agent ignores the flag, and only its result shows that.
+// confirmLoss with a backup. It always waits, because only the result shows whether there was a loss to confirm.
 func confirmLoss(
 	ctx context.Context, o *change.Options, v *live.View, id string, timeout time.Duration,
 ) (change.Action, error) {
@@ -37,7 +37,7 @@ func confirmLoss(
 		}
 		if saved.ConfirmedLoss == "" {
 			return exit.Errorf(exit.Unhealthy, "the backup was saved, but it has confirmed no loss. The agent has found "+
-				"none after the backup %.8s, or is too old for --confirm-loss. To see the backups: %s", id, list)
+				"none after the backup %.8s. To see the backups: %s", id, list)
 		}
 		_, err = fmt.Fprintf(o.Streams.Out, "The loss after the backup %.8s is confirmed.\n", id)
 		return err

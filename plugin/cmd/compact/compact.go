@@ -192,7 +192,7 @@ func pending(v *live.View, request string) status.Pending {
 	if condition := live.ConditionOf(v.XR, string(finding.Compacted)); finding.Names(condition.Message, "request", request) {
 		return status.Pending(condition.Message)
 	}
-	return status.Pending("Waiting for the function to accept the request. A function of an earlier release ignores it.")
+	return status.Pending("Waiting for the function to accept the request.")
 }
 
 // tellResult prints a complete erasure. Every other result is an error.

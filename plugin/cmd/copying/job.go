@@ -23,8 +23,6 @@ import (
 
 const container = "copy"
 
-const oldAgent = "the agent of the Job is too old. Upgrade function-chroma, or omit --job"
-
 // fitsJob returns an error if a Job in the current namespace cannot reach the side.
 func (s *side) fitsJob(f factory.Factory) error {
 	namespace, err := f.Namespace()
@@ -69,17 +67,12 @@ func (o *options) inCluster(ctx context.Context) error {
 		switch {
 		case end.Succeeded:
 			return errors.New("the Job has succeeded, but its log has no report")
-		case end.UnknownFlag:
-			return errors.New("nothing was written, because " + oldAgent)
 		case end.Code == exit.Refused && document != "": // Before a comparison, the agent refuses only its flags.
 			end.Code = exit.Usage
 		case end.Code == exit.Error:
 			return errors.Join(o.unready(ctx), fmt.Errorf("the Job failed: %s", end.Message))
 		}
 		return exit.Errorf(end.Code, "the Job failed: %s", end.Message)
-	}
-	if report.Revision < transfer.Revision {
-		report.Gaps = append(report.Gaps, "distances and skipped records, because "+oldAgent)
 	}
 	switch err = report.Err(); {
 	case end.Code == exit.Refused && !report.Refused():

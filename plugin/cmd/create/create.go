@@ -10,7 +10,6 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/yaml"
 
@@ -20,7 +19,6 @@ import (
 	"github.com/function-chroma/function-chroma/internal/sizing"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/factory"
-	"github.com/function-chroma/function-chroma/plugin/live"
 	"github.com/function-chroma/function-chroma/plugin/render"
 )
 
@@ -226,31 +224,6 @@ func (o *options) decide(ctx context.Context) (change.Action, error) {
 	next = append(next, "kubectl chroma status "+change.Arguments(object)+" -w")
 	return change.Action{
 		Question: question, Next: strings.Join(next, "\nnext: "),
-		Write: func(ctx context.Context) error { return o.create(ctx, object) },
+		Write: func(ctx context.Context) error { return o.Create(ctx, object) },
 	}, nil
-}
-
-// create the Chroma. The API server drops a field that an older definition lacks.
-func (o *options) create(ctx context.Context, object *unstructured.Unstructured) error {
-	if err := o.Create(ctx, object); err != nil || o.Dry() {
-		return err
-	}
-	stored, _ := o.Cluster.Find(ctx, cluster.Chroma(), object.GetNamespace(), object.GetName()) // It is only for advice.
-	for _, field := range []string{"spec.storage.maxSize", "spec.maxMemory"} {
-		path := strings.Split(field, ".")
-		if stored != nil && live.Text(object, path...) != "" && live.Text(stored, path...) == "" {
-			fmt.Fprintf(o.Streams.ErrOut, "Warning: the installed definition lacks %s, so this size does not grow. "+
-				"Set the field after an upgrade: kubectl chroma install --apply\n", field)
-		}
-	}
-	spec := live.BackupsOf(stored).Spec
-	if spec != nil && !spec.RestoreOnCreate {
-		fmt.Fprintln(o.Streams.ErrOut, "Warning: the installed definition lacks spec.backup.restoreOnCreate, "+
-			"so this Chroma restores no backup. To upgrade it: kubectl chroma install --apply")
-	}
-	if spec != nil && spec.Continuous == nil && !o.wish.isDistributed() {
-		fmt.Fprintln(o.Streams.ErrOut, "Warning: the installed definition lacks spec.backup.continuous, so this Chroma "+
-			"has only scheduled backups. Set the field after an upgrade: kubectl chroma install --apply")
-	}
-	return nil
 }

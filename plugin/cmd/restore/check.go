@@ -109,7 +109,7 @@ func (o *options) listing(
 
 // readChosen lets the agent read the chosen backup from the store, once for each command.
 func (o *options) readChosen(ctx context.Context, v *live.View, request chroma.RestoreRequest) error {
-	if o.Dry() || o.chosen.proof != notRead {
+	if o.Dry() || o.chosen.isRead {
 		return nil
 	}
 	t, err := o.listing(ctx, v, request)
@@ -128,21 +128,12 @@ func (o *options) readChosen(ctx context.Context, v *live.View, request chroma.R
 	if err != nil {
 		return fmt.Errorf("the volume was not replaced: %w", err)
 	}
-	o.chosen.proof = onlyListed
-	if ptr.Deref(withID(all, request.Snapshot), chroma.BackupStatus{}).ProvenAt != nil {
-		o.chosen.proof = readWhole
+	if ptr.Deref(withID(all, request.Snapshot), chroma.BackupStatus{}).ProvenAt == nil {
+		return fmt.Errorf("the volume was not replaced, because the Job has not confirmed that the backup %.8s is whole", request.Snapshot)
 	}
+	o.chosen.isRead = true
 	return nil
 }
-
-// A proof is the sentence about the check of a backup.
-type proof string
-
-const (
-	notRead    proof = ""
-	onlyListed proof = "Warning: the backup is listed, but the agent is too old to check its data."
-	readWhole  proof = "The backup was read from the store, and is whole."
-)
 
 // checkStillListed waits for running backups, whose retention can delete the chosen one. If none runs, it trusts a
 // recent listing.

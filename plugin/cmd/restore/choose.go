@@ -20,8 +20,9 @@ type chosenBackup struct {
 	*chroma.BackupStatus
 
 	// full is the backup without its steps.
-	full  chroma.BackupStatus
-	proof proof
+	full chroma.BackupStatus
+	// isRead says that a Job has read the whole backup from the store.
+	isRead bool
 	// isLast says that the list has no newer data.
 	isLast bool
 	// isListed is false for a backup from the status.
@@ -124,8 +125,8 @@ func withID(all []chroma.BackupStatus, id string) *chroma.BackupStatus {
 	return &all[at]
 }
 
-// chooseListed prefers the object's own backups. An older agent lists no UIDs, so the backup in the status counts too.
-// It can be nil.
+// chooseListed prefers the object's own backups. A stored backup can lack the UID of its owner, so the backup in the status
+// counts too. It can be nil.
 func chooseListed(all []chroma.BackupStatus, choice catalog.Choice, last *chroma.BackupStatus) (catalog.Backup, error) {
 	for i := range all {
 		if last != nil && cmp.Or(all[i].Continues, all[i].Snapshot) == last.Snapshot {

@@ -24,15 +24,13 @@ import (
 // noHistory is why --at does not work.
 const noHistory = "a backup through the API has no history, and cannot restore to a second"
 
-const onlyFiles = "the backup has records, and the installed function restores only files"
-
 func isDistributed(object *unstructured.Unstructured) bool {
 	return live.Text(object, "spec", "mode") == string(chroma.ModeDistributed)
 }
 
 // checkMethod refuses what a backup of records cannot do, if the status of the original shows that method. Scripts rely
 // on the wait for such a backup. The function finds out the method itself.
-func (o *options) checkMethod(original *unstructured.Unstructured, snapshot string) error {
+func (o *options) checkMethod(original *unstructured.Unstructured) error {
 	if o.rewind != nil {
 		if isDistributed(original) {
 			return exit.Errorf(exit.Refused, "%s is distributed, and %s. Name a backup instead of --at. "+
@@ -41,15 +39,7 @@ func (o *options) checkMethod(original *unstructured.Unstructured, snapshot stri
 		return nil // An earlier backup with files can cover the time.
 	}
 	last := live.BackupsOf(original)
-	for _, known := range []*chroma.BackupStatus{last.Complete, last.Incomplete} {
-		if !isDistributed(original) && !backups.ThroughAPI(known) {
-			continue
-		}
-		o.Follow = true
-		if hasOlderFunction(original) && (isDistributed(original) || matches(known, snapshot)) {
-			return exit.Errorf(exit.Refused, "%s, so nothing was changed. %s", onlyFiles, upgradeFunction)
-		}
-	}
+	o.Follow = o.Follow || isDistributed(original) || backups.ThroughAPI(last.Complete) || backups.ThroughAPI(last.Incomplete)
 	return nil
 }
 
@@ -84,13 +74,6 @@ func (o *options) awaitSource(ctx context.Context, action *change.Action) {
 		if err := o.fillingFailure(v); err != nil {
 			return err
 		}
-		if v.Restore() == nil { // An older function restores files without this status.
-			if ended := protocol.Terminated(fillingOf(v)); ended != nil && ended.ExitCode == 0 {
-				f.result = cmp.Or(f.result, ended.Message) // After a reboot, it only says that the volume has data.
-			}
-			f.result = cmp.Or(f.result, v.Chroma.Status.Restored)
-			return nil
-		}
 		state, done, err := f.look(ctx, v)
 		if err == nil && (!done || live.ConditionOf(v.Object, "Ready").Status != "True") {
 			return status.Pending(cmp.Or(state, "The restore has ended."))
@@ -115,9 +98,6 @@ func (o *options) fillingFailure(v *live.View) error {
 			return exit.Errorf(exit.Unhealthy, "%s Kubernetes repeats the restore. To give it up: %s",
 				report.ReadRestore(ended.Message).Message, deleteCommand(v))
 		}
-	case hasOlderFunction(v.Reported()) && finding.SaysOnlyFiles.In(ended.Message):
-		return exit.Errorf(exit.Refused, "%s. %s\nThen delete the empty Chroma, and run the command again: %s",
-			onlyFiles, upgradeFunction, deleteCommand(v))
 	case o.rewind != nil && ended.Message != "", container.RestartCount >= toleratedFailures:
 		return exit.Errorf(exit.Unhealthy, "the restore failed, and Kubernetes repeats it: %s. To give it up: %s",
 			strings.TrimSuffix(cmp.Or(report.ReadRestore(ended.Message).Message, ended.Reason), "."), deleteCommand(v))

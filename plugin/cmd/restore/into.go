@@ -81,9 +81,6 @@ func (o *options) obstacle(v *live.View, snapshot string) error {
 		return exit.Errorf(exit.Refused, "%s is being deleted. Create it again when it is gone", name)
 	case !paused.None():
 		return exit.Errorf(exit.Refused, "cannot restore into %s. %s", name, paused.Message())
-	case hasOlderFunction(v.Reported()):
-		return exit.Errorf(exit.Refused, "the function or the definition of %s is too old to run a restore, "+
-			"so nothing was changed. %s", name, upgradeFunction)
 	case o.replace && !v.SingleNode():
 		return exit.Errorf(exit.Usage, "--replace is for the volume of a single node, and %s is none. "+
 			"To bring its records back, use --only-missing or --overwrite", name)

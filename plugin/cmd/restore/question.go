@@ -40,7 +40,10 @@ func (r *replacement) explanation(warnings []string) string {
 	if r.chosen == nil {
 		lines = append(lines, "Without --dry-run, the command first chooses and checks the backup, and says its time.")
 	} else {
-		lines = append(lines, r.returningData(), r.chosen.aboutSteps, string(r.chosen.proof))
+		lines = append(lines, r.returningData(), r.chosen.aboutSteps)
+		if r.chosen.isRead {
+			lines = append(lines, "The backup was read from the store, and is whole.")
+		}
 		lines = append(lines, r.chosen.warnings()...)
 	}
 	lines = append(lines, warnings...)
@@ -81,7 +84,7 @@ func (r *replacement) returningData() string {
 	if chosen.Continues != "" {
 		return text + fmt.Sprintf(" That is the time of the last step after the full backup %.8s.", chosen.Continues)
 	}
-	// Older agents stored the time when the data was already read.
+	// A stored backup can have a time from after its data was read.
 	if !chosen.wasReported {
 		text += " Writes during that backup can be lost too."
 	}

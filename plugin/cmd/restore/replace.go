@@ -21,7 +21,7 @@ import (
 )
 
 // A replacement gives a single node a new volume with a backup. With request.Replace, the user has declared the loss
-// of the old volume. Otherwise the cluster proves it, and the request has only fields that every release knows.
+// of the old volume. Otherwise the cluster proves it.
 type replacement struct {
 	*options
 

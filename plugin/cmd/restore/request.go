@@ -15,7 +15,6 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/exit"
-	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/job/backups"
 	"github.com/function-chroma/function-chroma/plugin/live"
@@ -141,8 +140,6 @@ func accepted(v *live.View, request chroma.RestoreRequest) (bool, error) {
 		return false, exit.Errorf(exit.Refused, "the annotation %s of %s was changed before the function read it. "+
 			"Run the command again", chroma.AnnotationRestore, change.Name(v.Object))
 	case v.NextRestoreID() == request.ID:
-	case request.Replace && knowsNoReplacement(v, request):
-		return false, tooOldToReplace(v)
 	case request.Cancel && !last.Runs() && !last.LacksData(),
 		last != nil && last.ID == request.ID && isSame(live.RestoreRequest(last.Request), request):
 		return true, nil
@@ -150,40 +147,6 @@ func accepted(v *live.View, request chroma.RestoreRequest) (bool, error) {
 	return false, exit.Errorf(exit.Refused, "%s got another request at the same time, so this one has no effect. %s",
 		change.Name(v.Object), seeStatus(v))
 }
-
-// knowsNoReplacement reads the answer to a request with Replace. An older function refuses the field, or ignores the
-// request during another restore. An older definition drops status.restore.replacement.
-func knowsNoReplacement(v *live.View, request chroma.RestoreRequest) bool {
-	last := v.Restore()
-	if last == nil || last.ID != request.ID {
-		sent := live.RestoreRequest(v.Object.GetAnnotations()[chroma.AnnotationRestore])
-		return sent.ID == request.ID && request.LostPVC == v.Chroma.Status.PVCUID
-	}
-	return live.RestoreRequest(last.Request).Replace && last.Replacement == "" &&
-		(last.Runs() || finding.SaysUnknownField.In(last.Message))
-}
-
-func tooOldToReplace(v *live.View) error {
-	text := fmt.Sprintf("the function or the definition of %s is too old for --replace, so nothing was deleted. %s",
-		change.Name(v.Object), upgradeFunction)
-	if currentRequest(v).Replace && awaitsPVCDeletion(v) {
-		text += "\nBefore you run the command again, end this request: " + cancelCommand(v)
-	}
-	return exit.Errorf(exit.Refused, "%s", text)
-}
-
-// isReconciled says whether any release of the function has written the status.
-func isReconciled(object *unstructured.Unstructured) bool {
-	observed, _, _ := unstructured.NestedInt64(object.Object, "status", "observedGeneration")
-	return observed > 0 || live.ConditionOf(object, string(finding.ServerReady)).Type != ""
-}
-
-// hasOlderFunction says whether the function or the definition of an object knows no requests.
-func hasOlderFunction(object *unstructured.Unstructured) bool {
-	return isReconciled(object) && live.Text(object, "status", "nextRestoreID") == ""
-}
-
-const upgradeFunction = "To upgrade it: kubectl chroma install --apply"
 
 func seeStatus(v *live.View) string {
 	return "To see the state: kubectl chroma status " + backups.OwnerOf(v.Object).Arguments()

@@ -194,7 +194,7 @@ func (o *options) decide(ctx context.Context, snapshot string) (change.Action, e
 		}
 	}
 	if original != nil {
-		if err := o.checkMethod(original, snapshot); err != nil {
+		if err := o.checkMethod(original); err != nil {
 			return change.Action{}, err
 		}
 		of, object.Object["spec"] = from+"/"+name, singleNodeLike(original)
@@ -271,11 +271,7 @@ func named(kind schema.GroupVersionKind, name string) *unstructured.Unstructured
 // identityOf the backups of a Chroma, with their resources, as fields of a source.
 func identityOf(of *unstructured.Unstructured) map[string]any {
 	identity := map[string]any{}
-	fields := []string{"serviceAccountName", "podMetadata"}
-	if !hasOlderFunction(of) {
-		fields = append(fields, "resources")
-	}
-	for _, field := range fields {
+	for _, field := range []string{"serviceAccountName", "podMetadata", "resources"} {
 		if value, found, _ := unstructured.NestedFieldCopy(of.Object, "spec", "backup", field); found {
 			identity[field] = value
 		}

@@ -3,8 +3,6 @@ package restore
 import (
 	"context"
 	"fmt"
-	"net/http"
-	"path"
 	"slices"
 	"time"
 
@@ -57,20 +55,12 @@ func (r *rewind) action() change.Action {
 	return action
 }
 
-// validate the new Chroma before a backup starts. An API without the field would drop the time, and the latest backup would be restored.
+// validate the new Chroma before a backup starts.
 func (r *rewind) validate(ctx context.Context) error {
 	if r.DryRun == "client" {
 		return nil
 	}
-	accepted := &unstructured.Unstructured{}
-	chromas := path.Join("/apis", r.object.GetAPIVersion(), "namespaces", r.object.GetNamespace(), "chromas")
-	if err := r.Cluster.Call(ctx, http.MethodPost, chromas+"?dryRun=All", r.object.Object, &accepted.Object); err != nil {
-		return fmt.Errorf("cannot create %s: %w", change.Name(r.object), err)
-	}
-	if live.Text(accepted, "spec", "storage", "source", "backup", "at") == "" {
-		return exit.Errorf(exit.Refused, "the installed function cannot restore to a time, so nothing was changed. To upgrade it: kubectl chroma install --apply")
-	}
-	return nil
+	return r.Cluster.Create(ctx, r.object, true)
 }
 
 // cover the time with a new backup if it needs one. It returns an error if no backup can cover the time.

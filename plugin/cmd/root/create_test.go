@@ -1,7 +1,6 @@
 package root_test
 
 import (
-	"net/http"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -142,24 +141,5 @@ func TestCreateApplies(t *testing.T) {
 		"NoKind":               {Reason: "Nothing is installed.", State: "ready", Args: args("team"), Fault: without("chromadotnet.org/v1alpha1"), Code: exit.Unhealthy, Want: "kubectl chroma check"},
 	} {
 		t.Run(name, tc.Test)
-	}
-}
-
-func TestCreateWarnsOfOlderDefinition(t *testing.T) {
-	for field, want := range map[string]string{
-		"backup: {restoreOnCreate: null}": "this Chroma restores no backup", "backup: {continuous: null}": "only scheduled backups",
-		"storage: {maxSize: null}": "lacks spec.storage.maxSize", "maxMemory: null": "lacks spec.maxMemory",
-	} {
-		server := fixture.Serve(t, fixture.Load(t, "ready")...)
-		server.Fault = func(http.ResponseWriter, *http.Request) bool {
-			if server.Has("Chroma", "team") { // The API server prunes an unknown field.
-				set("Chroma", "team", `{spec: {`+field+`}}`)(server)
-			}
-			return false
-		}
-		got := fixture.Run(t, server, "", strings.Fields("create team --apply --backup-secret store")...)
-		if got.Code != exit.Fine || !strings.Contains(got.Err, want) {
-			t.Errorf("want a Chroma and a warning about %s, got:\n%s", field, got)
-		}
 	}
 }

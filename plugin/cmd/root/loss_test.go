@@ -23,12 +23,12 @@ func TestBackupAfterLoss(t *testing.T) {
 		writes     int
 		end        *ending
 	}{
-		"Warns":      {"backup create vor/demo --wait", confirm, exit.Fine, 1, &ending{message: shrunkResult}},
-		"List":       {"backup list vor/demo", confirm, exit.Fine, 1, &ending{message: "1", log: "[" + shrunkResult + "]"}},
-		"Confirms":   {confirm, "99998888 is confirmed", exit.Fine, 1, &ending{message: confirmed}},
-		"OlderAgent": {confirm, "has confirmed no loss", exit.Unhealthy, 1, &ending{message: result}},
-		"DryRun":     {confirm + " --dry-run client", "would be created", exit.Fine, 0, nil},
-		"NoID":       {"backup create vor/demo --confirm-loss latest", "at least 8 characters", exit.Usage, 0, nil},
+		"Warns":    {"backup create vor/demo --wait", confirm, exit.Fine, 1, &ending{message: shrunkResult}},
+		"List":     {"backup list vor/demo", confirm, exit.Fine, 1, &ending{message: "1", log: "[" + shrunkResult + "]"}},
+		"Confirms": {confirm, "99998888 is confirmed", exit.Fine, 1, &ending{message: confirmed}},
+		"NoLoss":   {confirm, "has confirmed no loss", exit.Unhealthy, 1, &ending{message: result}},
+		"DryRun":   {confirm + " --dry-run client", "would be created", exit.Fine, 0, nil},
+		"NoID":     {"backup create vor/demo --confirm-loss latest", "at least 8 characters", exit.Usage, 0, nil},
 	} {
 		t.Run(name, jobCase{fixture.Change{
 			Reason: "Only the agent's result says what is lost or confirmed.", State: "vald-completed",

@@ -72,7 +72,6 @@ func TestRestoreRecords(t *testing.T) {
 	distributed, vald := inTurn(installed, backedUp("Chroma", "demo-backup")), inTurn(installed, backedUp(vor, "demo-vald-backup"))
 	protected := inTurn(distributed, set("Chroma", "demo", `{spec: {access: {tokensSecret: {name: tokens}, tlsSecret: {name: tls}}}}`))
 	unknownFormat := inTurn(installed, set("Chroma", "demo", `{status: {backup: `+apiBackup+`}}`))
-	older := set("Chroma", "demo", `{status: {nextRestoreID: null}}`)
 	silent := func(s *fixture.Server) {
 		s.Vald.Fault = func(context.Context, string, string) error { return errors.New("broken") }
 	}
@@ -104,12 +103,6 @@ func TestRestoreRecords(t *testing.T) {
 			"latest --into demo --secret A=b", "take the name", exit.Usage, 0, nil),
 		"Paused": of("The request would wait.", "paused", nil,
 			"latest --into demo", "crossplane.io/paused", exit.Refused, 0, nil),
-		"OlderFunction": of("It knows no requests.", "tokens", older,
-			"latest --into demo", "install --apply", exit.Refused, 0, nil),
-		"AsWithOlderFunction": of("It restores only files.", "backup", inTurn(unknownFormat, older),
-			"latest --of demo --name copy", "install --apply", exit.Refused, 0, nil),
-		"FilesWithOlderFunction": of("It restores files.", "backup", older,
-			"latest --of demo --name copy", "next:", exit.Fine, 1, nil),
 		"Hibernated": of("The server must run.", "hibernated", nil, "latest --into demo", "kubectl chroma wake", exit.Refused, 0, nil),
 		"Remote": of("No Pod reaches another cluster.", "vald-completed",
 			set(vor, "demo", `{status: {clusters: [{name: blue, created: true, providerConfig: blue}]}}`),

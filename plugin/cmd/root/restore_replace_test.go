@@ -24,7 +24,6 @@ import (
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/exit"
-	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/plugin/live"
 	"github.com/function-chroma/function-chroma/plugin/replace"
@@ -41,9 +40,9 @@ type replacing struct {
 
 	backups []chroma.BackupStatus
 	// jobs are list, read and backup, in their order. Those in failing end with an error.
-	jobs     []string
-	failing  string
-	oldAgent bool
+	jobs       []string
+	failing    string
+	skipsProof bool
 	// pod and end are those of the last Job.
 	pod *unstructured.Unstructured
 	end ending
@@ -122,7 +121,7 @@ func (r *replacing) runJob(job *unstructured.Unstructured) {
 	kind, list := "list", slices.Clone(r.backups)
 	var answer any = list
 	for i := range list {
-		if slices.Contains(agent.Env, corev1.EnvVar{Name: arguments.VariableReadSnapshot, Value: list[i].Snapshot}) && !r.oldAgent {
+		if slices.Contains(agent.Env, corev1.EnvVar{Name: arguments.VariableReadSnapshot, Value: list[i].Snapshot}) && !r.skipsProof {
 			kind, list[i].ProvenAt = "read", &list[i].Time
 		}
 	}
@@ -272,8 +271,9 @@ func TestReplaceChecksFirst(t *testing.T) {
 	for _, r.failing = range []string{"list", "read"} {
 		r.run(replaceDemo, exit.Unhealthy, "", "it is damaged")
 	}
-	r.failing, r.oldAgent = "", true
-	r.run(intoDemo+"--replace", exit.Usage, "", "too old to check")
+	r.failing, r.skipsProof = "", true
+	r.run(replaceDemo, exit.Error, "", "has not confirmed that the backup")
+	r.skipsProof = false
 	r.backups[1].Image = "docker.io/chromadb/chroma:1.9.0"
 	r.run(replaceDemo, exit.Refused, "", "may not open it")
 	r.fault = fixture.Forbid("/persistentvolumes/")
@@ -299,20 +299,6 @@ func TestReplaceKeepsPVCIfRetentionDeletesBackup(t *testing.T) {
 	}
 	r.do(replaceDemo, exit.Refused, "waiting for a running backup", "aaaa1111 was deleted meanwhile")
 	r.wantPolicies("Retain")
-}
-
-// An older function treats replace as this one treats a field of the future.
-func TestReplaceNeedsNewFunction(t *testing.T) {
-	skip.Below(t, level.Merge)
-	r := newReplacing(t, "backup")
-	r.fault = fixture.Writing(func(_ http.ResponseWriter, request *http.Request) bool {
-		body, _ := io.ReadAll(request.Body)
-		request.Body = io.NopCloser(strings.NewReader(strings.Replace(string(body), `\"replace\"`, `\"future\":1,\"replace\"`, 1)))
-		return false
-	})
-	r.do(replaceDemo, exit.Refused, "too old for --replace", "install --apply")
-	r.wantPolicies("Retain")
-	r.do(intoDemo+"--replace", exit.Usage, "gets the backup aaaa1111") // The first run has made a later one.
 }
 
 // stopAt ends a command at its first real write with a part in its path or its body.
@@ -455,15 +441,12 @@ func TestReturnToEmptiedVolumeSavesNothing(t *testing.T) {
 
 func TestReplaceClaimsNoDoubtfulLatest(t *testing.T) {
 	skip.Below(t, level.Merge)
-	// A released agent says it only in words.
-	for _, says := range []string{"message: " + string(finding.SaysNotLatest), "notLatest: true, message: Use an ID"} {
-		r := newReplacing(t, "backup")
-		r.fault = func(_ http.ResponseWriter, request *http.Request) bool {
-			if strings.HasSuffix(request.URL.Path, "/chromas/demo") && live.RestoreOf(r.demo()) != nil {
-				set("Chroma", "demo", "{status: {backup: {snapshot: cccc, "+says+"}}}")(r.Server)
-			}
-			return false
+	r := newReplacing(t, "backup")
+	r.fault = func(_ http.ResponseWriter, request *http.Request) bool {
+		if strings.HasSuffix(request.URL.Path, "/chromas/demo") && live.RestoreOf(r.demo()) != nil {
+			set("Chroma", "demo", "{status: {backup: {snapshot: cccc, notLatest: true, message: Use an ID}}}")(r.Server)
 		}
-		r.do(replaceDemo, exit.Unhealthy, "Restored the files.", " an ID")
+		return false
 	}
+	r.do(replaceDemo, exit.Unhealthy, "Restored the files.", " an ID")
 }

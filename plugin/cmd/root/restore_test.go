@@ -48,12 +48,6 @@ func TestRestoreToTime(t *testing.T) {
 	)
 	last, fresh := covering("00:30:00", "00:40:00"), covering("00:30:00", "01:00:01")
 	listed := func(all ...string) fixture.Fault { return logged("[" + strings.Join(all, ",") + "]") }
-	olderAPI := func(w http.ResponseWriter, r *http.Request) bool {
-		if r.Method == http.MethodPost {
-			_, _ = io.WriteString(w, `{"spec":{"storage":{"source":{"backup":{"of":"default/demo"}}}}}`)
-		}
-		return r.Method == http.MethodPost
-	}
 	cases := map[string]struct {
 		args string
 		// result of a Job. Empty: a backup that covers the last half hour.
@@ -84,7 +78,6 @@ func TestRestoreToTime(t *testing.T) {
 		"OtherSecret":   {args: "--at 10m --secret other", want: "another Secret", creates: []string{created}},
 		"ClientDryRun":  {args: "--at 0s --dry-run client", want: "chroma default/copy would be created"},
 		"ServerDryRun":  {args: "--at 0s --dry-run server", want: "chroma default/copy created (server dry run)"},
-		"OlderFunction": {args: "--at 10m", fault: olderAPI, code: exit.Refused, want: "cannot restore to a time"},
 		"NameTaken":     {args: "--at 10m --name demo", code: exit.Refused, want: "choose another name"},
 		"Empty":         {args: "latest --at=", code: exit.Usage, want: "--at must be"},
 		"Future":        {args: "--at 2026-01-01T01:00:01Z", code: exit.Usage, want: "in the future"},
@@ -146,45 +139,27 @@ func createdIn(t *testing.T, server *fixture.Server) (all []string) {
 	return all
 }
 
-func TestRestoreWithOlderFunctionEndsWithResult(t *testing.T) {
-	cases := map[string]struct {
-		exitCode int64
-		more     string
-		code     exit.Code
-		want     string
-	}{
-		"Records": {
-			exitCode: 1, more: " was made through the API", code: exit.Refused,
-			want: "and run the command again: kubectl delete -n default chroma/demo pvc/demo-1\n",
-		},
-		"Restored": {want: "\nthe words of the agent\n"},
-		"Refused":  {exitCode: 1, code: exit.Unhealthy, want: "it: the words of the agent. To give it up: kubectl delete -n default chroma/demo pvc/demo-1\n"},
+func TestFailedRestoreToTimeEndsTheWait(t *testing.T) {
+	server, exists := fixture.Serve(t, fixture.Load(t, "restored")...), false
+	server.Edit("Pod", "demo-1", initializing("restore", map[string]any{"terminated": map[string]any{"exitCode": int64(1), "message": "the words of the agent"}}))
+	// The restored Chroma appears when the command creates it.
+	server.Fault = func(w http.ResponseWriter, r *http.Request) bool {
+		w.Header().Set("Content-Type", "application/json")
+		switch {
+		case r.Method == http.MethodPost && !r.URL.Query().Has("dryRun"):
+			exists = true
+			_, _ = io.WriteString(w, `{"apiVersion":"chroma.chromadotnet.org/v1alpha1","kind":"Chroma"}`)
+		case r.Method == http.MethodGet && !exists:
+			w.WriteHeader(http.StatusNotFound)
+			_, _ = io.WriteString(w, `{"apiVersion":"v1","kind":"Status","status":"Failure","reason":"NotFound","code":404,"details":{"name":"demo"}}`)
+		default:
+			return false
+		}
+		return true
 	}
-	for name, tc := range cases {
-		t.Run(name, func(t *testing.T) {
-			server, exists := fixture.Serve(t, fixture.Load(t, "restored")...), false
-			set("Chroma", "demo", `{status: {restore: null, nextRestoreID: null}}`)(server)
-			ended := map[string]any{"exitCode": tc.exitCode, "message": "the words of the agent" + tc.more}
-			server.Edit("Pod", "demo-1", initializing("restore", map[string]any{"terminated": ended}))
-			// The restored Chroma appears when the command creates it.
-			server.Fault = func(w http.ResponseWriter, r *http.Request) bool {
-				w.Header().Set("Content-Type", "application/json")
-				switch {
-				case r.Method == http.MethodPost && !r.URL.Query().Has("dryRun"):
-					exists = true
-					_, _ = io.WriteString(w, `{"apiVersion":"chroma.chromadotnet.org/v1alpha1","kind":"Chroma"}`)
-				case r.Method == http.MethodGet && !exists:
-					w.WriteHeader(http.StatusNotFound)
-					_, _ = io.WriteString(w, `{"apiVersion":"v1","kind":"Status","status":"Failure","reason":"NotFound","code":404,"details":{"name":"demo"}}`)
-				default:
-					return false
-				}
-				return true
-			}
-			got := fixture.Run(t, server, "", strings.Fields("restore --of apps/demo --at 10m --name demo -n default --wait --timeout 10s")...)
-			if got.Code != tc.code || !strings.HasSuffix(got.Out, tc.want) && !strings.HasSuffix(got.Err, tc.want) {
-				t.Errorf("want exit code %d and the end %q, got:\n%s", tc.code, tc.want, got)
-			}
-		})
+	got := fixture.Run(t, server, "", strings.Fields("restore --of apps/demo --at 10m --name demo -n default --wait --timeout 10s")...)
+	const want = "it: the words of the agent. To give it up: kubectl delete -n default chroma/demo pvc/demo-1\n"
+	if got.Code != exit.Unhealthy || !strings.HasSuffix(got.Err, want) {
+		t.Errorf("want exit code %d and the end %q, got:\n%s", exit.Unhealthy, want, got)
 	}
 }

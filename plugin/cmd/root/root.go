@@ -39,6 +39,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/cmd/volume"
 	"github.com/function-chroma/function-chroma/plugin/cmd/wake"
 	"github.com/function-chroma/function-chroma/plugin/factory"
+	"github.com/function-chroma/function-chroma/plugin/live"
 )
 
 // Execute the plugin with arguments.
@@ -53,6 +54,11 @@ func ExecuteAt(ctx context.Context, streams genericiooptions.IOStreams, getenv f
 
 // New plugin with all commands.
 func New(streams genericiooptions.IOStreams, getenv func(string) string, now func() time.Time) *cobra.Command {
+	return newRelease(streams, getenv, now, live.PluginRelease())
+}
+
+// newRelease is New for a version of the plugin.
+func newRelease(streams genericiooptions.IOStreams, getenv func(string) string, now func() time.Time, release string) *cobra.Command {
 	plugin, f := factory.NewRoot(streams, getenv, now)
 	group := func(title string, commands ...*cobra.Command) {
 		plugin.AddGroup(&cobra.Group{ID: title, Title: title})
@@ -70,6 +76,7 @@ func New(streams genericiooptions.IOStreams, getenv func(string) string, now fun
 	plugin.SetHelpCommand(newHelp(plugin))
 	plugin.SetHelpFunc(func(of *cobra.Command, _ []string) { _, _ = fmt.Fprint(streams.Out, help(of)) })
 	version.AddFlag(plugin)
+	refuseOlderFunction(plugin, f, release)
 	complete(plugin, f)
 	return plugin
 }

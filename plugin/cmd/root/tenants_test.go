@@ -154,7 +154,6 @@ func TestJobListsTenants(t *testing.T) {
 		"NoLog":         {log: tenantsAnswer, fault: fixture.Forbid("/log"), failure: "cannot read the log"},
 		"NoPod":         {timeout: time.Second, failure: "timed out: waiting for the Pod"},
 		"NoPostgres":    {log: "agent: error: cannot connect to Postgres at pg\n", failure: "connect to Postgres at pg"},
-		"OldAgent":      {log: "agent: error: unexpected argument tenants\n", failure: "image agent:1 is too old"},
 		"CutAnswer":     {log: tenantsAnswer[:28], failure: "cannot read the answer"},
 		"Empty":         {log: "{}\n", failure: "has no tenant"},
 	} {

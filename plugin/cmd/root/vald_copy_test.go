@@ -108,10 +108,10 @@ func TestValdArguments(t *testing.T) {
 
 func TestValdCopyJob(t *testing.T) {
 	jobCase{fixture.Change{
-		Reason: "The Job reaches each agent. An older agent does not know Vald.", State: "vald-saved", Writes: 1,
-		Before: func(s *fixture.Server) { addGreen(t, s) }, Want: "is too old", Code: exit.Error,
+		Reason: "The Job reaches each agent.", State: "vald-saved", Writes: 1,
+		Before: func(s *fixture.Server) { addGreen(t, s) }, Want: "the Job failed: no connection", Code: exit.Error,
 		Args: strings.Fields("copy green/vor/demo vor/demo --job --agent-image example.org/agent"),
-	}, &ending{code: 80}}.Test(t)
+	}, &ending{code: 1, message: "no connection"}}.Test(t)
 }
 
 // A valdCluster has one delivered Vald with two agents, and no ValdOperatorRelease.

@@ -97,7 +97,7 @@ func CronJobOf(ctx context.Context, o *change.Options, v *live.View) (*batchv1.C
 	return reconcile.Convert[batchv1.CronJob](object.Object), nil
 }
 
-// NewJob copies the CronJob, because its function can be of another release than the plugin.
+// NewJob copies the CronJob, so that a backup works before an upgrade of the function too.
 func NewJob(o *change.Options, from *batchv1.CronJob, edit func(*batchv1.Job)) *unstructured.Unstructured {
 	job := &batchv1.Job{
 		APIVersion: batchv1.SchemeGroupVersion.String(), Kind: "Job",

@@ -18,7 +18,6 @@ import (
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/exit"
-	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/plugin/job"
 	"github.com/function-chroma/function-chroma/plugin/live"
@@ -41,9 +40,6 @@ func fromPostgres(ctx context.Context, client *cluster.Client, of *live.View, im
 	}
 	object := newJob(of, sysdb, agent)
 	document, err := job.Ask(ctx, client, object, container)
-	if err != nil && (finding.SaysUnknownCommand + arguments.CommandTenants).In(err.Error()) {
-		err = fmt.Errorf("the agent in image %s is too old. Upgrade function-chroma, or use --agent-image", agent.Image)
-	}
 	if err != nil {
 		return nil, err
 	}
