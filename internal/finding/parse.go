@@ -60,7 +60,6 @@ const (
 	SaysRestored       Phrase = "Restored "
 	AdvisesCommand     Phrase = "kubectl "
 	AdvisesStatus      Phrase = "kubectl chroma status "
-	AdvisesReplace     Phrase = "--replace"
 )
 
 // In says whether a message has the phrase.

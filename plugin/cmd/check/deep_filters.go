@@ -2,10 +2,11 @@ package check
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
-	"strings"
 
+	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/transfer"
 	"github.com/function-chroma/function-chroma/internal/transfer/chromaapi/filters"
 	"github.com/function-chroma/function-chroma/plugin/live"
@@ -45,10 +46,11 @@ func (c *checker) sample(ctx context.Context, collection string, survey *filters
 			Metadatas []transfer.Metadata `json:"metadatas"`
 		}
 		ask := map[string]any{"offset": offset, "limit": size, "include": []string{"metadatas"}}
-		switch err := c.server.Call(ctx, http.MethodPost, collection+"/get", ask, &found); {
+		err := c.server.Call(ctx, http.MethodPost, collection+"/get", ask, &found)
+		switch _, isAnswer := errors.AsType[cluster.ServerError](err); {
 		case err == nil:
 			page++
-		case size > 1 && strings.Contains(err.Error(), "too large"):
+		case size > 1 && isAnswer: // Chroma has no status of its own for a page that is too large.
 			size = max(1, size/8)
 		default:
 			return fmt.Errorf("cannot read a sample: %w", err)

@@ -11,7 +11,6 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/shared/workload"
 	"github.com/function-chroma/function-chroma/internal/exit"
-	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/job"
 	"github.com/function-chroma/function-chroma/plugin/job/backups"
@@ -184,7 +183,8 @@ func (o *options) runInPlace(
 		return err
 	}
 	err := o.follow(ctx, v, request.ID)
-	if v.SingleNode() && exit.CodeOf(err) == exit.Refused && !finding.AdvisesReplace.In(err.Error()) {
+	// The agent advises --replace itself when it refuses a backup of files, but not when it refuses records.
+	if v.SingleNode() && exit.CodeOf(err) == exit.Refused && isOwn(v, request) && backups.ThroughAPI(v.Chroma.Status.Backup) {
 		return fmt.Errorf("%w\n%s", err, o.orReplace(v, request.Snapshot))
 	}
 	return err

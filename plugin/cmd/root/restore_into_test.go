@@ -114,6 +114,27 @@ func (r *restoring) demo() *unstructured.Unstructured {
 	return r.Get(cluster.Chroma(), "default", "demo")
 }
 
+func TestRefusedRestoreAdvisesReplaceOnce(t *testing.T) {
+	skip.Below(t, level.Merge)
+	for name, tc := range map[string]struct{ last, refusal string }{
+		"Files":   {result, "the backup has the files of a volume. To replace all data: kubectl chroma restore latest --into demo --replace"},
+		"Records": {apiBackup, "the target has other records"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := newRestoring(t, "backup")
+			r.plan = ending{code: 3, message: tc.refusal}
+			r.fault = func(http.ResponseWriter, *http.Request) bool {
+				set("Chroma", "demo", "{status: {backup: "+tc.last+"}}")(r.Server)
+				return false
+			}
+			got := r.Command(strings.Fields(intoDemo + "--yes -n default --timeout=5m")...)
+			if got.Code != exit.Refused || strings.Count(got.Err, "--replace") != 1 {
+				t.Errorf("want a refusal that names --replace once, got:\n%s", got)
+			}
+		})
+	}
+}
+
 func TestRestorePrintsItsResultOnce(t *testing.T) {
 	skip.Below(t, level.Merge)
 	const message = "Restored the records.\nCollections left out: \"a\" and 1 more."

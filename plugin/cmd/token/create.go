@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 	corev1 "k8s.io/api/core/v1"
@@ -251,7 +250,7 @@ func (k keyring) obstacle(ctx context.Context) string {
 		condition := live.ConditionOf(now, string(kind))
 		reason := finding.Reason(condition.Reason)
 		// The status can still miss the Secret that this command has just created.
-		lacksOther := reason == finding.AccessNeedsSecrets && !strings.Contains(condition.Message, "Secret "+k.access.Tokens+" ")
+		lacksOther := reason == finding.AccessNeedsSecrets && !finding.Names(condition.Message, "Secret", k.access.Tokens)
 		if lacksOther || reason != "" && finding.Lookup(reason).Level == finding.Problem {
 			return ". " + condition.Reason + ": " + condition.Message
 		}

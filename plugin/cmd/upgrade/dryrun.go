@@ -37,7 +37,7 @@ func tryFile(ctx context.Context, client *cluster.Client, file, existing *unstru
 	}
 	after, err := client.TryPatch(ctx, file, manager, kind, patch)
 	status, isAnswer := errors.AsType[*apierrors.StatusError](err)
-	switch {
+	switch refusal := cluster.RefusalOf(err); {
 	case err == nil && existing == nil:
 		return dryRun{}, nil
 	case err == nil:
@@ -45,11 +45,9 @@ func tryFile(ctx context.Context, client *cluster.Client, file, existing *unstru
 	case !isAnswer:
 		return dryRun{}, err
 	// The same commit can create the namespace.
-	case apierrors.IsNotFound(err), apierrors.IsForbidden(err) && strings.Contains(err.Error(), `" in API group "`):
+	case apierrors.IsNotFound(err), refusal == cluster.NoPermission:
 		return dryRun{skipped: "The API server has not checked the file: " + status.Error()}, nil
-	// For an unknown field or a wrong type, a server-side apply answers 500.
-	case apierrors.IsInvalid(err), apierrors.IsBadRequest(err), apierrors.IsForbidden(err),
-		strings.HasPrefix(status.Error(), "failed to create typed patch object"):
+	case refusal != cluster.NoRefusal:
 		// Before this text, the API server quotes the whole object.
 		_, unknownFields, _ := strings.Cut(status.Error(), "strict decoding error: ")
 		return dryRun{refusal: "The API server refuses the file: " + cmp.Or(unknownFields, status.Error())}, nil

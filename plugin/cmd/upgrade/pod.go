@@ -2,15 +2,13 @@ package upgrade
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"strings"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/decider/singlenode/objects"
+	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
@@ -21,13 +19,13 @@ func (o *applyOptions) tryPod(ctx context.Context, v *live.View) (note string, e
 		return "", nil
 	}
 	err = o.Cluster.Create(ctx, newPod(v.Pod, v.Name(), o.image), true)
-	switch {
+	switch refusal := cluster.RefusalOf(err); {
 	case err == nil:
 		return "", nil
-	case strings.Contains(err.Error(), "exceeded quota"):
+	case refusal == cluster.OverQuota:
 		// The running Pod counts too, but is gone before the new one is created.
 		return fmt.Sprintf("the quota has no room for a second Pod, so it is unknown whether it has room for the new one: %v", err), nil
-	case refused(err):
+	case refusal == cluster.Rejected: // A missing permission of the user says nothing about Crossplane.
 		return "", exit.Errorf(exit.Refused, "the API server would refuse the new Pod, so nothing was changed: %w", err)
 	}
 	return "", fmt.Errorf("cannot try the new Pod, so nothing was changed: %w", err)
@@ -57,18 +55,4 @@ func newPod(running *unstructured.Unstructured, of, image string) *unstructured.
 		}
 	}
 	return pod
-}
-
-// refused tells whether a rule of the cluster forbids the Pod. A missing permission of the user says nothing about
-// Crossplane, and an overloaded API server can answer later.
-func refused(err error) bool {
-	var status apierrors.APIStatus
-	if !errors.As(err, &status) {
-		return false
-	}
-	message := status.Status().Message
-	if apierrors.IsForbidden(err) {
-		return !strings.Contains(message, "cannot create resource")
-	}
-	return apierrors.IsInvalid(err) || apierrors.IsBadRequest(err) || strings.Contains(message, "denied the request")
 }

@@ -109,7 +109,7 @@ func (c *comeback) checkPermissions(ctx context.Context) error {
 		c.Cluster.Merge(ctx, c.pv, unbindPatch(), true), c.Cluster.Merge(ctx, c.view.Object, map[string]any{}, true),
 	}
 	// A quota counts the present PVC too.
-	if err := c.Cluster.Create(ctx, c.newPVC(), true); err != nil && !strings.Contains(err.Error(), "exceeded quota") {
+	if err := c.Cluster.Create(ctx, c.newPVC(), true); err != nil && cluster.RefusalOf(err) != cluster.OverQuota {
 		tries = append(tries, err)
 	}
 	if c.view.Pod != nil {
