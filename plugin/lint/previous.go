@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/apis/definition"
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
@@ -57,7 +59,12 @@ func changedImmutables(of subject, earlier manifest.Object) (problems []manifest
 	if err != nil {
 		return nil // refusedByAPIServer reports it.
 	}
-	for _, refusal := range validator.Validate(render.AsNew(of.Unstructured).Object, render.AsNew(earlier.Unstructured).Object) {
+	// A manifest may drop storage.source after the restore, and only the status says that the restore has ended.
+	before := render.AsNew(earlier.Unstructured)
+	if store.At[any](of.Unstructured, "spec", "storage", "source") == nil {
+		unstructured.RemoveNestedField(before.Object, "spec", "storage", "source")
+	}
+	for _, refusal := range validator.Validate(render.AsNew(of.Unstructured).Object, before.Object) {
 		if slices.Contains([]string{"spec.mode", "spec.storage.storageClass", "spec.storage.source"}, refusal.Field) {
 			problems = append(problems, manifest.Problem{Reason: finding.InvalidObject, Field: refusal.Field, Message: messageOf(refusal)})
 		}

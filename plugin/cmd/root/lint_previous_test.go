@@ -31,6 +31,7 @@ func TestLintComparesChromas(t *testing.T) {
 	)
 	at := func(version string) string { return singleNodeWith("docker.io/chromadb/chroma:" + version) }
 	current, byDefault := at("1.5.9"), strings.Replace(singleNodeWith(""), ", image: ''", "", 1)
+	restored := strings.Replace(current, "size: 2Gi", "size: 2Gi, "+source, 1)
 	cases := map[string]struct{ before, after, annotations, want string }{
 		"unchanged":      {current, current, "", ""},
 		"upgrade":        {at("1.4.1"), current, "", ""},
@@ -51,7 +52,9 @@ func TestLintComparesChromas(t *testing.T) {
 		"shrunk":         {current, strings.Replace(current, "size: 2Gi", "size: 1Gi", 1), "", "warning StorageNotShrunk"},
 		"class":          {current, strings.Replace(current, "size: 2Gi", "size: 2Gi, storageClass: a", 1), "", "error InvalidObject"},
 		"mistyped":       {at("1.5.19"), current, "", "warning DowngradeChangesFormat"},
-		"source":         {current, strings.Replace(current, "size: 2Gi", "size: 2Gi, "+source, 1), "", "error InvalidObject"},
+		"source":         {current, restored, "", "error InvalidObject"},
+		"source-dropped": {restored, current, "", ""},
+		"source-changed": {restored, strings.Replace(restored, "latest", "1a2b3c4d", 1), "", "error InvalidObject"},
 		"other-database": {distributedWith("52ce844"), strings.Replace(distributedWith("52ce844"), "host: pg", "host: pg, database: b", 1), "", "warning ChangeNotCompared"},
 		"same-database":  {distributedWith("52ce844"), strings.Replace(distributedWith("52ce844"), "host: pg", "host: pg, database: sysdb, port: 5432", 1), "", ""},
 		"mode":           {distributedWith("52ce844"), current, "", "error InvalidObject"},
