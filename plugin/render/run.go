@@ -3,11 +3,8 @@ package render
 
 import (
 	"context"
-	"fmt"
-	"io"
 	"time"
 
-	yaml "go.yaml.in/yaml/v2"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
@@ -44,20 +41,4 @@ func (s *Cluster) Run(ctx context.Context, with Details) (Result, error) {
 		result.Traces, result.Cases = append(result.Traces, one.steps), append(result.Cases, one.cases...)
 	}
 	return result, nil
-}
-
-// PrintYAML prints what kubectl's printer would. That printer converts each object to JSON and back, which takes twice as long.
-func PrintYAML(to io.Writer, objects []*unstructured.Unstructured) error {
-	separator := ""
-	for _, object := range objects {
-		text, err := yaml.Marshal(object.Object)
-		if err != nil {
-			return fmt.Errorf("cannot encode %s %s: %w", object.GetKind(), object.GetName(), err)
-		}
-		if _, err := fmt.Fprintf(to, "%s%s", separator, text); err != nil {
-			return err
-		}
-		separator = "---\n"
-	}
-	return nil
 }

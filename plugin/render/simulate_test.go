@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"k8s.io/cli-runtime/pkg/printers"
 
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
 	"github.com/function-chroma/function-chroma/plugin/preview"
@@ -95,8 +96,11 @@ func TestQuickSimulationGivesSameObjects(t *testing.T) {
 				t.Fatal(err)
 			}
 			var text strings.Builder
-			if err := PrintYAML(&text, objectsOf(outcomes)); err != nil {
-				t.Fatal(err)
+			printer := &printers.YAMLPrinter{}
+			for _, object := range objectsOf(outcomes) {
+				if err := printer.PrintObj(object, &text); err != nil {
+					t.Fatal(err)
+				}
 			}
 			printed[i] = counters.ReplaceAllString(text.String(), "") + fmt.Sprint(verdictOf(outcomes))
 		}

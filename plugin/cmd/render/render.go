@@ -106,7 +106,7 @@ func (o *options) print(f factory.Factory, objects []*unstructured.Unstructured)
 	var printer printers.ResourcePrinter = &printers.NamePrinter{}
 	switch o.output {
 	case "", terminal.YAML:
-		return render.PrintYAML(f.Streams.Out, objects)
+		printer = &printers.YAMLPrinter{}
 	case terminal.JSON:
 		// One document, so that other programs can read it.
 		list := &unstructured.UnstructuredList{Object: map[string]any{"apiVersion": "v1", "kind": "List"}}
