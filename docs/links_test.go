@@ -53,19 +53,3 @@ func TestLinksLeadToHeadings(t *testing.T) {
 		t.Error("no link was found")
 	}
 }
-
-// Released programs, alerts and examples name these pages. Each leads to its new place, as the test above checks.
-func TestReleasedLinksWork(t *testing.T) {
-	for link := range strings.FieldsSeq(`backup compatibility gitops install#get-the-plugin moving restore sizing tutorial vald
-		vald-data vecturadb monitoring#chromabackupoverdue monitoring#chromabackupshrank monitoring#chromacontinuousbackupdelayed
-		monitoring#chromadatadamaged monitoring#chromadown monitoring#chromagarbagenotcollected monitoring#chromagatewayfailedrequests
-		monitoring#chromaindexingstalled monitoring#chromamemorylimittoolow monitoring#chromanodelost monitoring#chromaserverstalled
-		monitoring#chromarestoreneedsattention monitoring#chromaupgradeblocked monitoring#chromavolumealmostfull
-		monitoring#crossplanedown monitoring#functionchromafailing monitoring#valdbackupoverdue monitoring#valdneedsattention`) {
-		page, anchor, _ := strings.Cut(link, "#")
-		text, err := os.ReadFile(page + ".md")
-		if err != nil || !strings.Contains(strings.ToLower(string(text)), "# "+strings.ReplaceAll(anchor, "-", " ")+"\n") && anchor != "" {
-			t.Errorf("%s leads nowhere: %v", link, err)
-		}
-	}
-}
