@@ -23,10 +23,10 @@ const (
 type CLI struct {
 	Help, Debug bool
 
-	Network, Address, MetricsAddress string
-	TLSCertsDir                      string
-	Insecure                         bool
-	MaxRecvMessageSize               int
+	Address, MetricsAddress string
+	TLSCertsDir             string
+	Insecure                bool
+	MaxRecvMessageSize      int
 
 	Checks                string
 	DefaultImage          string
@@ -38,8 +38,7 @@ type CLI struct {
 	Hook Hook
 }
 
-// flags of the function. They do not use kong, as the agent's do: it finds methods by their names, so the linker
-// would keep all methods of all Kubernetes types, and the image would be a tenth larger.
+// flags of the function.
 func (c *CLI) flags() *pflag.FlagSet {
 	const (
 		maxRequestMB = 64
@@ -73,9 +72,7 @@ func (c *CLI) flags() *pflag.FlagSet {
 	f.StringVar(&c.Hook.Event, "hook-event", "", "Run a hook of the Helm chart instead of the server.")
 	f.StringVar(&c.Hook.Values, "hook-values", "{}", "Values of the chart, as JSON.")
 	f.DurationVar(&c.Hook.Timeout, "hook-timeout", hookTimeout, "How long the hook waits.")
-	// An earlier release offered this flag. It keeps its effect.
-	f.StringVar(&c.Network, "network", "tcp", "Network on which to listen for gRPC connections.")
-	for _, name := range []string{"hook-event", "hook-values", "hook-timeout", "network"} {
+	for _, name := range []string{"hook-event", "hook-values", "hook-timeout"} {
 		f.Lookup(name).Hidden = true
 	}
 

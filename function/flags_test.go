@@ -45,7 +45,7 @@ func TestParse(t *testing.T) {
 				return
 			}
 			want := CLI{
-				Network: "tcp", Address: ":9443", MetricsAddress: ":8080", MaxRecvMessageSize: 64, Checks: "Enabled",
+				Address: ":9443", MetricsAddress: ":8080", MaxRecvMessageSize: 64, Checks: "Enabled",
 				Hook: Hook{Values: "{}", Timeout: 4 * time.Minute},
 			}
 			tc.want(&want)

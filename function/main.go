@@ -96,7 +96,6 @@ func (c *CLI) serve(ctx context.Context) error {
 	fn.ReadWith(os.ReadFile)
 
 	s, err := server.New(ctx, fn, server.Options{
-		Network:            c.Network,
 		Address:            c.Address,
 		MetricsAddress:     c.MetricsAddress,
 		Credentials:        creds,

@@ -12,15 +12,16 @@ import (
 	"google.golang.org/grpc/health/grpc_health_v1"
 
 	"github.com/function-chroma/function-chroma/function/decider/distributed/checks"
+	"github.com/function-chroma/function-chroma/test/support/server"
 )
 
-// TestServesWithReleasedSettings: an earlier release started with these flags and variables.
-func TestServesWithReleasedSettings(t *testing.T) {
+// An unusable default must stop only the Chromas that need it.
+func TestServesWithUnusableDefaultImage(t *testing.T) {
 	for _, image := range []string{"docker.io/chromadb/chroma:latest", "docker.io/chromadb/chroma:0.6.3", "mirror.example.org/chroma", "no image"} {
 		t.Run(image, func(t *testing.T) {
 			t.Setenv("CHROMA_DEFAULT_IMAGE", image)
-			t.Chdir(t.TempDir()) // The path of a socket must be short.
-			cli, err := parse([]string{"--insecure", "--network=unix", "--address=calls", "--metrics-address="})
+			address := server.FreeAddress(t)
+			cli, err := parse([]string{"--insecure", "--address=" + address, "--metrics-address="})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -32,7 +33,7 @@ func TestServesWithReleasedSettings(t *testing.T) {
 			}()
 
 			retry := backoff.Config{BaseDelay: time.Millisecond, MaxDelay: 10 * time.Millisecond, Multiplier: 2}
-			connection, err := grpc.NewClient("unix:calls", grpc.WithTransportCredentials(insecure.NewCredentials()),
+			connection, err := grpc.NewClient(address, grpc.WithTransportCredentials(insecure.NewCredentials()),
 				grpc.WithConnectParams(grpc.ConnectParams{Backoff: retry, MinConnectTimeout: time.Minute}))
 			if err != nil {
 				t.Fatal(err)

@@ -6471,10 +6471,8 @@ spec:
             description: ChromaStatus is the observed state.
             properties:
               acceptedClaim:
-                description: |-
-                  AcceptedClaim has the same value as acceptedPVC.
-
-                  Deprecated: use acceptedPVC.
+                description: AcceptedClaim is only in a status that an earlier release
+                  has stored. The function moves its value to acceptedPVC.
                 type: string
               acceptedPVC:
                 description: AcceptedPVC is the last value of the annotation accept-pvc
@@ -6668,10 +6666,8 @@ spec:
                   only.
                 type: string
               claimUID:
-                description: |-
-                  ClaimUID has the same value as pvcUID.
-
-                  Deprecated: use pvcUID.
+                description: ClaimUID is only in a status that an earlier release
+                  has stored. The function moves its value to pvcUID.
                 type: string
               compact:
                 description: Compact is the result of the last request in the annotation
@@ -6811,10 +6807,8 @@ spec:
                 type: object
                 x-kubernetes-map-type: atomic
               dataBefore:
-                description: |-
-                  DataBefore has dataAttempt as text.
-
-                  Deprecated: use dataAttempt.
+                description: DataBefore is only in a status that an earlier release
+                  has stored. The function moves its value to dataAttempt.
                 type: string
               dataIncidentsSettled:
                 description: DataIncidentsSettled are incidents that a declaration
@@ -7087,7 +7081,7 @@ spec:
                 type: string
               nextRestoreID:
                 description: NextRestoreID is the id that the next request in the
-                  annotation restore needs. Earlier releases have none.
+                  annotation restore needs.
                 type: string
               node:
                 description: |-

@@ -71,7 +71,7 @@ func annotationItems(block *ast.GenDecl, info *types.Info) (string, error) {
 	items := ""
 	for _, spec := range block.Specs {
 		value, ok := spec.(*ast.ValueSpec)
-		if !ok || strings.Contains(value.Doc.Text(), "Deprecated:") {
+		if !ok {
 			continue
 		}
 		declared, ok := info.Defs[value.Names[0]].(*types.Const)

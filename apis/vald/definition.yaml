@@ -1115,7 +1115,7 @@ spec:
                 type: integer
               nextRestoreID:
                 description: NextRestoreID is the id that the next request in the
-                  annotation restore needs. Earlier releases have none.
+                  annotation restore needs.
                 type: string
               observedGeneration:
                 description: ObservedGeneration of the object that this status describes.

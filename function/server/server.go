@@ -11,10 +11,8 @@ import (
 	"net"
 	"time"
 
-	function "github.com/crossplane/function-sdk-go"
 	"github.com/crossplane/function-sdk-go/logging"
 	fnv1 "github.com/crossplane/function-sdk-go/proto/v1"
-	"github.com/crossplane/function-sdk-go/proto/v1beta1"
 	grpcprometheus "github.com/grpc-ecosystem/go-grpc-middleware/providers/prometheus"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
@@ -26,8 +24,6 @@ import (
 
 // Options of a Server.
 type Options struct {
-	// Network of the address, like tcp6 or unix. Default: tcp.
-	Network string
 	// Address to listen on for calls. Port 0 takes a free one.
 	Address string
 	// MetricsAddress to listen on, over TCP, for scrapes of /metrics. Empty: nothing listens.
@@ -59,7 +55,7 @@ type Server struct {
 
 // New returns a Server that listens, and answers once it runs. It fails when it cannot listen on one of its addresses.
 func New(ctx context.Context, fn fnv1.FunctionRunnerServiceServer, o Options, log logging.Logger) (*Server, error) {
-	calls, err := (&net.ListenConfig{}).Listen(ctx, cmp.Or(o.Network, "tcp"), o.Address)
+	calls, err := (&net.ListenConfig{}).Listen(ctx, "tcp", o.Address)
 	if err != nil {
 		return nil, fmt.Errorf("cannot listen for calls on address %q: %w", o.Address, err)
 	}
@@ -81,7 +77,6 @@ func New(ctx context.Context, fn fnv1.FunctionRunnerServiceServer, o Options, lo
 	}
 
 	fnv1.RegisterFunctionRunnerServiceServer(s.grpc, fn)
-	v1beta1.RegisterFunctionRunnerServiceServer(s.grpc, function.ServeBeta(fn)) // An earlier release served this version, too.
 	grpc_health_v1.RegisterHealthServer(s.grpc, s.health)
 	reflection.Register(s.grpc)
 	metrics.InitializeMetrics(s.grpc)

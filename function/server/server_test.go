@@ -11,7 +11,6 @@ import (
 
 	"github.com/crossplane/function-sdk-go/logging"
 	fnv1 "github.com/crossplane/function-sdk-go/proto/v1"
-	"github.com/crossplane/function-sdk-go/proto/v1beta1"
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
@@ -89,20 +88,6 @@ func dial(t *testing.T, s serving, creds credentials.TransportCredentials) *grpc
 	t.Cleanup(func() { _ = conn.Close() })
 
 	return conn
-}
-
-func TestBetaCall(t *testing.T) {
-	s := serve(t, echo, insecure.NewCredentials(), time.Second)
-
-	rsp, err := v1beta1.NewFunctionRunnerServiceClient(dial(t, s, insecure.NewCredentials())).
-		RunFunction(t.Context(), &v1beta1.RunFunctionRequest{Meta: &v1beta1.RequestMeta{Tag: "a"}})
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	if got := rsp.GetMeta().GetTag(); got != "a" {
-		t.Errorf("RunFunction(...): got tag %q, want %q", got, "a")
-	}
 }
 
 func TestCalls(t *testing.T) {

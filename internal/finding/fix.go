@@ -1,7 +1,6 @@
 package finding
 
 import (
-	"cmp"
 	"strings"
 )
 
@@ -26,11 +25,6 @@ func (f Fix) String() string {
 	}
 	return f.Purpose + ": " + f.Line()
 }
-
-// InFile returns the fix for an object that is only in a file.
-//
-// Deprecated: Use ForFile.
-func (f Fix) InFile() string { return cmp.Or(f.ForFile, f.String()) }
 
 // andThen joins commands that end a problem only together. The shell stops at the first one that fails.
 const andThen = "&&"

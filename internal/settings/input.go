@@ -25,10 +25,6 @@ func Overlay(installation, step map[string]any) map[string]any {
 		return step
 	}
 	out := maps.Clone(installation)
-	if step["pvcs"] != nil || step["claims"] != nil { // Two names of one section.
-		delete(out, "pvcs")
-		delete(out, "claims")
-	}
 	maps.Copy(out, step)
 	return out
 }

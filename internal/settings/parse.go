@@ -69,7 +69,7 @@ func Parse(content map[string]any, environment Environment) (Settings, error) {
 	}
 	var invalid field.ErrorList
 	invalid = append(invalid, parseImages(&in, environment, &out)...)
-	invalid = append(invalid, parsePVCs(&in, &out.PVCs)...)
+	invalid = append(invalid, parsePVCs(in.PVCs, &out.PVCs)...)
 	invalid = append(invalid, parseSecurity(in.Security, &out.Security)...)
 	invalid = append(invalid, parseAgent(in.Agent, environment, &out.Agent)...)
 	out.Agent.Image = cmp.Or(out.Agent.Image, environment.AgentImage)
@@ -121,17 +121,11 @@ func defaultImage(in *input.Images, environment Environment) (text, from string)
 	return DefaultImage, ""
 }
 
-func parsePVCs(root *input.Input, out *PVCs) field.ErrorList {
-	in, path := root.PVCs, field.NewPath("pvcs")
-	if claims := root.Claims; claims != nil { //nolint:staticcheck // Compositions with the old name keep working.
-		if in != nil {
-			return field.ErrorList{field.Forbidden(field.NewPath("claims"), "claims is the old name of pvcs: move its settings to pvcs, and remove claims")}
-		}
-		in, path = claims, field.NewPath("claims")
-	}
+func parsePVCs(in *input.PVCs, out *PVCs) field.ErrorList {
 	if in == nil {
 		return nil
 	}
+	path := field.NewPath("pvcs")
 	out.AccessMode = cmp.Or(in.AccessMode, out.AccessMode)
 	invalid := oneOf(path.Child("accessMode"), in.AccessMode, corev1.ReadWriteOnce, corev1.ReadWriteOncePod)
 	if ref := in.ProviderConfigRef; ref != nil {

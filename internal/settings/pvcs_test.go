@@ -9,18 +9,17 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-func TestClaimsIsOldNameOfPVCs(t *testing.T) {
+func TestPVCs(t *testing.T) {
 	const fields = "{accessMode: ReadWriteOncePod, providerConfigRef: {kind: ProviderConfig, name: local}}"
 	set := PVCs{AccessMode: corev1.ReadWriteOncePod, ProviderConfig: ProviderConfig{Kind: "ProviderConfig", Name: "local"}}
 	for input, tc := range map[string]struct {
 		want    PVCs
 		refusal string
 	}{
-		"pvcs: " + fields:                     {want: set},
-		"claims: " + fields:                   {want: set},
-		"claims: {}":                          {want: PVCs{AccessMode: corev1.ReadWriteOnce, ProviderConfig: ProviderConfig{Kind: "ClusterProviderConfig", Name: "default"}}},
-		"claims: {accessMode: ReadWriteMany}": {refusal: "claims.accessMode: Unsupported value"},
-		"{claims: {}, pvcs: {}}":              {refusal: "claims is the old name of pvcs"},
+		"pvcs: " + fields:                   {want: set},
+		"pvcs: {}":                          {want: PVCs{AccessMode: corev1.ReadWriteOnce, ProviderConfig: ProviderConfig{Kind: "ClusterProviderConfig", Name: "default"}}},
+		"pvcs: {accessMode: ReadWriteMany}": {refusal: "pvcs.accessMode: Unsupported value"},
+		"claims: " + fields:                 {refusal: `unknown field "claims"`},
 	} {
 		var content map[string]any
 		if err := yaml.Unmarshal([]byte(input), &content); err != nil {

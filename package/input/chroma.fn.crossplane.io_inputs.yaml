@@ -25,7 +25,9 @@ spec:
             description: Agent checks and repairs the volumes of single-node Chromas.
             properties:
               image:
-                description: 'Image of the agent. Empty: the image of the function.'
+                description: |-
+                  Image of the agent, like a copy in a mirror. It must have the version of the function, so change it with each upgrade.
+                  Empty: the image of the function.
                 maxLength: 512
                 minLength: 1
                 type: string
@@ -129,42 +131,6 @@ spec:
                 - Enabled
                 - Disabled
                 type: string
-            type: object
-          claims:
-            description: |-
-              Claims is the old name of pvcs, and has the same effect. Set only one of them.
-
-              Deprecated: use pvcs.
-            properties:
-              accessMode:
-                default: ReadWriteOnce
-                description: |-
-                  AccessMode of new PVCs. Existing PVCs keep their access mode. With ReadWriteOncePod, Kubernetes lets only one Pod use the
-                  volume, if the CSI driver supports it.
-                enum:
-                - ReadWriteOnce
-                - ReadWriteOncePod
-                type: string
-              providerConfigRef:
-                description: |-
-                  ProviderConfigRef is the configuration that provider-kubernetes uses to write PVCs. It must point to this cluster.
-                  Empty: the ClusterProviderConfig function-chroma, or default with the manifests of earlier releases.
-                properties:
-                  kind:
-                    default: ClusterProviderConfig
-                    description: 'Kind of the configuration: ProviderConfig, in the
-                      namespace of the Chroma, or ClusterProviderConfig.'
-                    enum:
-                    - ProviderConfig
-                    - ClusterProviderConfig
-                    type: string
-                  name:
-                    default: default
-                    description: Name of the configuration.
-                    maxLength: 253
-                    minLength: 1
-                    type: string
-                type: object
             type: object
           images:
             description: Images says which images may run.
@@ -336,9 +302,5 @@ spec:
             - message: set defaultTemplate or defaultTemplateFrom, not both
               rule: '!(has(self.defaultTemplate) && has(self.defaultTemplateFrom))'
         type: object
-        x-kubernetes-validations:
-        - message: 'claims is the old name of pvcs: move its settings to pvcs, and
-            remove claims'
-          rule: '!(has(self.pvcs) && has(self.claims))'
     served: true
     storage: true

@@ -40,7 +40,7 @@ func formOf(key string) valueForm {
 		return valueForm{dataChangeValue, `use "<old> -> <new>"`}
 	case chroma.AnnotationDeclaredDataVersion:
 		return valueForm{declarationValue, `use "<version>/<code of the incident>"`}
-	case chroma.AnnotationAcceptPVC, chroma.AnnotationAcceptClaim: //nolint:staticcheck // It keeps working.
+	case chroma.AnnotationAcceptPVC:
 		return valueForm{pvcValue, `use "<uid>" or "new/<lost uid>"`}
 	}
 	return valueForm{}

@@ -41,7 +41,6 @@ func TestLintWarnsOfIgnoredAndLastingAnnotations(t *testing.T) {
 		{ours + "declared-data-version", "chroma:1.4.1/record-lgxrga6d-0", false},
 		{ours + "accept-pvc", "new", true},
 		{ours + "accept-pvc", "new/" + pvcUID, false},
-		{ours + "accept-claim", pvcUID, false},
 		{ours + "restore", `{"id":"a1","snapshot":"latest"}`, true},
 		{"example.org/allow-downgrades", "True", false},
 	}

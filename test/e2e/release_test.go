@@ -145,11 +145,11 @@ func (s *upgrade) checkProviderConfig() {
 func (s *upgrade) createSingleNode() {
 	s.Helper()
 	s.startStore()
-	section := "pvcs"
-	if s.from.has("package/input/chroma.fn.crossplane.io_inputs.yaml", " claims:") {
-		section = "claims"
+	input := map[string]any{}
+	if s.from.has("package/input/chroma.fn.crossplane.io_inputs.yaml", " pvcs:") {
+		input["pvcs"] = map[string]any{"accessMode": "ReadWriteOnce"}
 	}
-	composition := s.copyComposition("chromas."+chroma.Group, "settings", map[string]any{section: map[string]any{"accessMode": "ReadWriteOnce"}})
+	composition := s.copyComposition("chromas."+chroma.Group, "settings", input)
 	s.single = manifest("single", "1.5.9", func(spec map[string]any) {
 		policy(chroma.PVCDelete)(spec)
 		spec["crossplane"] = map[string]any{"compositionRef": map[string]any{"name": composition}}
@@ -293,7 +293,7 @@ func (s *upgrade) waitReconciled() {
 		seen := s.kubectl("get", "chroma/single", "chroma/lost", "chroma/demo", "valdoperatorrelease/delivered", "-o",
 			`jsonpath={range .items[*]}{.status.conditions[?(@.type=="Synced")].status} {.status.pvcUID}{.status.migratedVersion}{.status.clusters[0].providerConfig} {.status.claimUID}{"\n"}{end}`)
 		pvc := s.pvc("single").UID
-		return seen, seen == fmt.Sprintf("True %s %[1]s\nTrue %s %[2]s\nTrue %s \nTrue here \n", pvc, s.lostPVC, distributed.Versions()[0].Commit)
+		return seen, seen == fmt.Sprintf("True %s \nTrue %s \nTrue %s \nTrue here \n", pvc, s.lostPVC, distributed.Versions()[0].Commit)
 	})
 	s.wait("only today's Objects of the Chroma with data", patience, func() (string, bool) {
 		seen := s.kubectl("get", "objects.kubernetes.m.crossplane.io", "-l", chroma.LabelChroma+"=single", "-o", "jsonpath={.items[*].metadata.name}")
@@ -332,14 +332,14 @@ func (s *upgrade) checkSingleNode() {
 	}
 }
 
-// checkLostPVC is replaced only after the first release's annotation.
+// checkLostPVC is replaced only after a user has accepted its loss.
 func (s *upgrade) checkLostPVC() {
 	s.Helper()
 	s.waitCondition("lost", "ServerReady", "False", "PVCLost")
 	if pvc := s.pvc("lost"); pvc != nil {
 		s.Fatalf("PVC %s replaced the lost one without a confirmation", pvc.UID)
 	}
-	s.kubectl("annotate", "chroma", "lost", chroma.Group+"/accept-claim=new/"+string(s.lostPVC))
+	s.kubectl("annotate", "chroma", "lost", chroma.AnnotationAcceptPVC+"=new/"+string(s.lostPVC))
 	s.waitReady("lost", "1.5.0")
 }
 

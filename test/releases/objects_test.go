@@ -140,19 +140,10 @@ func TestLostPVCStaysLostAfterUpgrade(t *testing.T) {
 	cases := map[string]struct {
 		withoutStatus bool
 		deletedRoles  []string
-		annotations   func(lost string) map[string]string
 	}{
-		"AcceptPVC": {annotations: func(lost string) map[string]string { return map[string]string{"accept-pvc": "new/" + lost} }},
-		"AcceptClaimAndOnlyTheStatusKnows": {
-			deletedRoles: objectRoles(),
-			annotations:  func(lost string) map[string]string { return map[string]string{"accept-claim": "new/" + lost} },
-		},
-		"BothAnnotationsAndOnlyTheObjectsKnow": {
-			withoutStatus: true,
-			annotations: func(lost string) map[string]string {
-				return map[string]string{"accept-pvc": "new/an-earlier-loss", "accept-claim": "new/" + lost}
-			},
-		},
+		"BothKnow":           {},
+		"OnlyTheStatusKnows": {deletedRoles: objectRoles()},
+		"OnlyTheObjectsKnow": {withoutStatus: true},
 	}
 	forEachStored(t, func(t *testing.T, objects stored) {
 		status := store.At[map[string]any](objects.composite("lost"), "status")
@@ -172,18 +163,17 @@ func TestLostPVCStaysLostAfterUpgrade(t *testing.T) {
 				if diff := cmp.Diff([]any{"False PVCLost", []string(nil)}, []any{r.condition("ServerReady"), r.disturbances()}); diff != "" {
 					t.Fatalf("ServerReady and writes: -want, +got:\n%s", diff)
 				}
-
-				for key, value := range tc.annotations(lost) {
-					if err := r.Annotate(r.key.GVK, r.key.Namespace, r.key.Name, chroma.Group+"/"+key, value); err != nil {
-						t.Fatal(err)
-					}
+				if got := store.Text(r.xr(), "status", "pvcUID"); got != lost {
+					t.Errorf("status.pvcUID: want %q, got %q", lost, got)
 				}
+
+				must(t, r.Annotate(r.key.GVK, r.key.Namespace, r.key.Name, chroma.AnnotationAcceptPVC, "new/"+lost))
 				r.settle()
 				pvc := r.get("v1", "PersistentVolumeClaim", "lost-1")
 				if pvc == nil || r.get("v1", "Pod", "lost-1") == nil {
 					t.Fatalf("want a new PVC and a Pod, got ServerReady %s", r.condition("ServerReady"))
 				}
-				want := map[string]string{"pvcUID": string(pvc.GetUID()), "claimUID": string(pvc.GetUID()), "acceptedPVC": "new/" + lost, "acceptedClaim": "new/" + lost}
+				want := map[string]string{"pvcUID": string(pvc.GetUID()), "claimUID": "", "acceptedPVC": "new/" + lost, "acceptedClaim": ""}
 				for field, value := range want {
 					if got := store.Text(r.xr(), "status", field); got != value {
 						t.Errorf("status.%s: want %q, got %q", field, value, got)

@@ -34,7 +34,7 @@ const (
 func UserAnnotations() []string {
 	return []string{
 		AnnotationAllowDowngrade, AnnotationAllowFormatDowngrade, AnnotationAllowProductChange, AnnotationAllowUntestedUpgrade, AnnotationAllowDataChange,
-		AnnotationDeclaredDataVersion, AnnotationAcceptPVC, AnnotationAcceptClaim, AnnotationCompact, AnnotationCompactRemoveFolders, AnnotationRestart,
+		AnnotationDeclaredDataVersion, AnnotationAcceptPVC, AnnotationCompact, AnnotationCompactRemoveFolders, AnnotationRestart,
 		AnnotationRestore,
 	}
 }

@@ -52,9 +52,7 @@ type ChromaStatus struct {
 	// +optional
 	// +structType=atomic
 	DataAttempt *DataAttempt `json:"dataAttempt,omitempty"`
-	// DataBefore has dataAttempt as text.
-	//
-	// Deprecated: use dataAttempt.
+	// DataBefore is only in a status that an earlier release has stored. The function moves its value to dataAttempt.
 	// +optional
 	DataBefore string `json:"dataBefore,omitempty"`
 	// DataRecord identifies the version record: "<UID of the PVC>/<serial number>". An annotation of the PVC has the same value.
@@ -104,14 +102,10 @@ type ChromaStatus struct {
 	// AcceptedPVC is the last value of the annotation accept-pvc that took effect. A value takes effect only once.
 	// +optional
 	AcceptedPVC string `json:"acceptedPVC,omitempty"`
-	// ClaimUID has the same value as pvcUID.
-	//
-	// Deprecated: use pvcUID.
+	// ClaimUID is only in a status that an earlier release has stored. The function moves its value to pvcUID.
 	// +optional
 	ClaimUID string `json:"claimUID,omitempty"`
-	// AcceptedClaim has the same value as acceptedPVC.
-	//
-	// Deprecated: use acceptedPVC.
+	// AcceptedClaim is only in a status that an earlier release has stored. The function moves its value to acceptedPVC.
 	// +optional
 	AcceptedClaim string `json:"acceptedClaim,omitempty"`
 	// Volume is what the agent reported when it last prepared the volume for the server.
@@ -152,7 +146,7 @@ type ChromaStatus struct {
 	// Restore is the state of the last restore.
 	// +optional
 	Restore *RestoreStatus `json:"restore,omitempty"`
-	// NextRestoreID is the id that the next request in the annotation restore needs. Earlier releases have none.
+	// NextRestoreID is the id that the next request in the annotation restore needs.
 	// +optional
 	NextRestoreID string `json:"nextRestoreID,omitempty"`
 	// PVCDeletionPolicy in effect. It follows the spec within seconds.

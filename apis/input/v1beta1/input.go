@@ -10,7 +10,6 @@ import (
 // +kubebuilder:object:root=true
 // +kubebuilder:storageversion
 // +kubebuilder:resource:categories=crossplane
-// +kubebuilder:validation:XValidation:rule="!(has(self.pvcs) && has(self.claims))",message="claims is the old name of pvcs: move its settings to pvcs, and remove claims"
 type Input struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
@@ -22,12 +21,6 @@ type Input struct {
 	// PVCs has the settings of the PVCs of single-node Chromas.
 	// +optional
 	PVCs *PVCs `json:"pvcs,omitempty"`
-
-	// Claims is the old name of pvcs, and has the same effect. Set only one of them.
-	//
-	// Deprecated: use pvcs.
-	// +optional
-	Claims *PVCs `json:"claims,omitempty"`
 
 	// Security of the single-node server's Pod.
 	// +optional
@@ -171,7 +164,8 @@ type Agent struct {
 	// +kubebuilder:default=Enabled
 	Mode AgentMode `json:"mode,omitempty"`
 
-	// Image of the agent. Empty: the image of the function.
+	// Image of the agent, like a copy in a mirror. It must have the version of the function, so change it with each upgrade.
+	// Empty: the image of the function.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=512

@@ -70,8 +70,6 @@ vald:
 		"Root":           {reason: "The server never runs as root.", input: "security: {runAsUser: 0}", want: "greater than or equal to 1"},
 		"AccessMode":     {reason: "Two nodes must not write to one volume.", input: "pvcs: {accessMode: ReadWriteMany}", want: "Unsupported value"},
 		"Kind":           {reason: "provider-kubernetes has two kinds.", input: "pvcs: {providerConfigRef: {kind: Secret}}", want: "Unsupported value"},
-		"Claims":         {reason: "The old name of pvcs still works.", input: "claims: {providerConfigRef: {name: local}, accessMode: ReadWriteOncePod}"},
-		"ClaimsAndPVCs":  {reason: "Which of the two?", input: "{claims: {}, pvcs: {}}", want: "old name of pvcs"},
 		"AgentMode":      {reason: "The agent is on or off.", input: "agent: {mode: Maybe}", want: "Unsupported value"},
 		"CheckMode":      {reason: "Checks are on or off.", input: "checks: {mode: Maybe}", want: "Unsupported value"},
 		"Delivery":       {reason: "There are two ways.", input: "vald: {delivery: Mail}", want: "Unsupported value"},

@@ -181,11 +181,6 @@ func (in *Input) DeepCopyInto(out *Input) {
 		*out = new(PVCs)
 		(*in).DeepCopyInto(*out)
 	}
-	if in.Claims != nil {
-		in, out := &in.Claims, &out.Claims
-		*out = new(PVCs)
-		(*in).DeepCopyInto(*out)
-	}
 	if in.Security != nil {
 		in, out := &in.Security, &out.Security
 		*out = new(Security)

@@ -65,7 +65,7 @@ type ValdOperatorReleaseStatus struct {
 	// +optional
 	Restore *chroma.RestoreStatus `json:"restore,omitempty"`
 
-	// NextRestoreID is the id that the next request in the annotation restore needs. Earlier releases have none.
+	// NextRestoreID is the id that the next request in the annotation restore needs.
 	// +optional
 	NextRestoreID string `json:"nextRestoreID,omitempty"`
 

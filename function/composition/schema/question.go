@@ -51,7 +51,7 @@ func has(observed, wanted any) bool {
 	case []any:
 		o, isList := observed.([]any)
 		if !isList && len(w) > 0 {
-			return false // The first release stored status.components as a map.
+			return false // The definition declares another type for the field.
 		}
 		for i, value := range w {
 			if i < len(o) && !has(o[i], value) {

@@ -59,6 +59,7 @@ func fit(status any, schema map[string]any) finding.Finding {
 	if !ok {
 		return finding.New(finding.StatusDeclared, nil) // It is the schema of another kind.
 	}
+	withDeclaredNames(status, declared)
 	left := leaveOut(status, declared, "status")
 	record := ledger.StatusFields()
 	if slices.ContainsFunc(left, func(path string) bool { return slices.Contains(record, fieldOf(path)) }) {
@@ -113,7 +114,7 @@ func leaveOutOfMap(value, schema map[string]any, path string) []string {
 		declared, ok := properties[key].(map[string]any)
 		_, isList := item.([]any)
 		switch {
-		case ok && isList && declared["type"] == "object": // The first release declared status.components as a map.
+		case ok && isList && declared["type"] == "object": // The API server would refuse the other type.
 			delete(value, key)
 			left = append(left, path+"."+key)
 		case ok:

@@ -3,7 +3,7 @@
 // Decide has five steps. It observes the objects (observe.go), and assesses them for the user's spec (assess.go). It
 // chooses what starts if there is no Pod (target.go), and plans the Pod (pod.go). Then it asks each feature for its
 // part (features.go), and merges the parts. What one reconciliation tells the next is in memory.go. What earlier
-// releases have left is converted in deprecated.go. Package pvc finds the PVC with the data, and package versioning
+// releases have left is converted in stored.go. Package pvc finds the PVC with the data, and package versioning
 // says which image may open it.
 package singlenode
 

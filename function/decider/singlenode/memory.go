@@ -165,7 +165,6 @@ func (m memory) encode() *chroma.ChromaStatus {
 		status.Sizes = &m.growth.Sizes
 	}
 	status.Retries = m.refusals.encode()
-	status.SetDeprecatedFields()
 	return status
 }
 

@@ -13,7 +13,7 @@ import (
 
 // currentVolume finds the PVC with the data. The spec must be valid.
 func (w world) currentVolume() pvc.Volume {
-	acceptances := acceptancesIn(w.chroma.GetAnnotations())
+	acceptances := []string{w.chroma.GetAnnotations()[chroma.AnnotationAcceptPVC]}
 	loss := w.restore.Loss()
 	if loss.PVC != "" { // A restore gives up a lost PVC, as the annotation accept-pvc does.
 		acceptances = append(acceptances, chroma.AcceptNewPVCPrefix+string(loss.PVC))

@@ -2,7 +2,6 @@ package ledger
 
 import (
 	"encoding/json"
-	"strings"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
@@ -57,7 +56,7 @@ func (a Attempt) PodAnnotations() map[string]string {
 func AttemptInStatus(status v1alpha1.ChromaStatus) Attempt {
 	stored := status.DataAttempt
 	if stored == nil {
-		return attemptInText(status.DataBefore) //nolint:staticcheck // An earlier release or definition has only this field.
+		return Attempt{}
 	}
 	return attemptOf(AttemptState(stored.State), FromStatus(v1alpha1.ChromaStatus{
 		DataRecord: stored.Record, DataProduct: stored.Product, DataVersion: stored.Versions[stored.Product],
@@ -68,7 +67,7 @@ func AttemptInStatus(status v1alpha1.ChromaStatus) Attempt {
 
 // WriteStatus writes the attempt into a status. In another state than Recorded or Sent, it removes the attempt.
 func (a Attempt) WriteStatus(status *v1alpha1.ChromaStatus) {
-	status.DataAttempt, status.DataBefore = nil, a.text() //nolint:staticcheck // Programs can still read this field.
+	status.DataAttempt = nil
 	if opened := a.Opened; a.State == Recorded || a.State == Sent {
 		status.DataAttempt = &v1alpha1.DataAttempt{
 			State: string(a.State), Record: opened.number(), Product: opened.Last, Versions: opened.versions(),
@@ -82,28 +81,6 @@ func attemptOf(state AttemptState, opened *Record) Attempt {
 		return Attempt{}
 	}
 	return Attempt{State: state, Opened: *opened}
-}
-
-// sentInText begins status.dataBefore in the state Sent.
-const sentInText = "sent "
-
-// text of the attempt for status.dataBefore.
-func (a Attempt) text() string {
-	switch a.State {
-	case Recorded:
-		return a.Opened.Text()
-	case Sent:
-		return sentInText + a.Opened.Text()
-	case NoAttempt, Waiting:
-	}
-	return ""
-}
-
-func attemptInText(text string) Attempt {
-	if opened, sent := strings.CutPrefix(text, sentInText); sent {
-		return attemptOf(Sent, Parse(opened))
-	}
-	return attemptOf(Recorded, Parse(text))
 }
 
 // Text of the record, for Parse.

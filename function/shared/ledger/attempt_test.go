@@ -1,6 +1,8 @@
 package ledger
 
 import (
+	"encoding/json"
+	"strconv"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -8,7 +10,7 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
 
-// 8ec12a0e stored the attempt as text. It still reads and programs still find that text.
+// 8ec12a0e stored the attempt as text. It reads like today's form.
 func TestAttemptInBothForms(t *testing.T) {
 	const text = `{"dataVersion":"1.4.1","dataProduct":"chroma","dataVersions":{"chroma":"1.4.1"},"dataAhead":["chroma"],"dataRecord":"pvc/2","dataSchema":1,` +
 		`"dataIncidentsSettled":["abcdefgh-1"],"recoveryImage":"chromadb/chroma:1.4.1"}`
@@ -26,10 +28,11 @@ func TestAttemptInBothForms(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			var written v1alpha1.ChromaStatus
 			tc.attempt.WriteStatus(&written)
-			if diff := cmp.Diff(tc.text, written.DataBefore); diff != "" { //nolint:staticcheck // It is still filled.
-				t.Errorf("status.dataBefore: -want, +got:\n%s", diff)
+			var stored v1alpha1.ChromaStatus
+			if err := json.Unmarshal([]byte(`{"dataBefore":`+strconv.Quote(tc.text)+`}`), &stored); err != nil {
+				t.Fatal(err)
 			}
-			for form, status := range map[string]v1alpha1.ChromaStatus{"dataAttempt": {DataAttempt: written.DataAttempt}, "dataBefore": {DataBefore: tc.text}} {
+			for form, status := range map[string]v1alpha1.ChromaStatus{"dataAttempt": written, "dataBefore": stored} {
 				if diff := cmp.Diff(tc.read, AttemptInStatus(status)); diff != "" {
 					t.Errorf("read from status.%s: -want, +got:\n%s", form, diff)
 				}

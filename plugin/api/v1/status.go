@@ -3,7 +3,7 @@ package v1
 import (
 	"strings"
 
-	"github.com/function-chroma/function-chroma/function/finding"
+	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
 // The output of status has the kind KindStatus with a name, and KindStatusList without.

@@ -20,7 +20,6 @@ spec:
       kind: Service
       name: demo-rw
 status:
-  claimUID: c2b5f9e0-7a3e-4f7c-bb0d-5e2b1f6d9c03
   conditions:
   - lastTransitionTime: "2024-01-01T00:00:00Z"
     reason: WatchCircuitClosed
@@ -49,7 +48,6 @@ status:
   dataAttempt:
     record: c2b5f9e0-7a3e-4f7c-bb0d-5e2b1f6d9c03/0
     state: Recorded
-  dataBefore: '{"dataRecord":"c2b5f9e0-7a3e-4f7c-bb0d-5e2b1f6d9c03/0","dataSchema":1}'
   dataProduct: chroma
   dataRecord: c2b5f9e0-7a3e-4f7c-bb0d-5e2b1f6d9c03/2
   dataSchema: 1

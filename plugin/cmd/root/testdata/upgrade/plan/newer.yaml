@@ -34,7 +34,6 @@ steps:
   pass: 1
   status:
   - 'dataAhead: [chroma]'
-  - 'dataBefore: {"dataVersion":"1.5.9","dataProduct":"chroma","dataVersions":{"chroma":"1.5.9"},"dataRecord":"2e2ac0…'
   - 'dataRecord: 2e2ac0ea-0000-4000-8000-00000000000a/5'
   - 'dataVersion: 1.5.10'
   - 'dataVersions.chroma: 1.5.10'
@@ -89,17 +88,12 @@ steps:
     type: ServerReady
   object: Chroma default/demo
   pass: 8
-  status:
-  - 'dataBefore: sent {"dataVersion":"1.5.9","dataProduct":"chroma","dataVersions":{"chroma":"1.5.9"},"dataRecord":"2…'
   writes:
   - object: Pod default/demo-1
     role: pod
     verb: creates
 - at: 1.6
-  object: Chroma default/demo
-  pass: 9
-  status:
-  - 'dataBefore: (none)'
+  quiet: 1
 - at: 1.6
   by: kubelet
   change: 'Pod default/demo-1: Ready=False'

@@ -26,14 +26,6 @@ func (w *world) convertEarlierReleases() {
 	}
 }
 
-// acceptancesIn returns the values with which a user accepts another PVC.
-func acceptancesIn(annotations map[string]string) []string {
-	return []string{
-		annotations[chroma.AnnotationAcceptPVC],
-		annotations[chroma.AnnotationAcceptClaim], //nolint:staticcheck // It keeps working.
-	}
-}
-
 // retireFormerObjects returns the part of the Objects with which the first release wrote the PVC.
 func (a assessment) retireFormerObjects() feature.Result {
 	var result feature.Result

@@ -7,24 +7,10 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 )
 
-// This file has the names and the stored forms of earlier releases. They keep working.
-
-const (
-	// AnnotationAcceptClaim has the same effect as AnnotationAcceptPVC.
-	//
-	// Deprecated: use AnnotationAcceptPVC.
-	AnnotationAcceptClaim = Group + "/accept-claim"
-	// AcceptNewClaimPrefix begins the value that asks for an empty PVC.
-	//
-	// Deprecated: use AcceptNewPVCPrefix.
-	AcceptNewClaimPrefix = AcceptNewPVCPrefix
-	// RoleClaim is the role that the first release gave the Object of the PVC.
-	//
-	// Deprecated: use RolePVC, or FormerRolePVC for the objects of the first release.
-	RoleClaim = FormerRolePVC
-)
+// This file converts the status that earlier releases have stored, and names the Objects that they have created.
 
 // Roles of the two Objects in the first release. The function replaces these Objects.
 const (
@@ -38,18 +24,8 @@ func FormerPVCObjectName(chroma string) string { return chroma + "-claim" }
 // FormerLedgerObjectName is the name of the Object with the role FormerRoleLedger.
 func FormerLedgerObjectName(chroma string) string { return chroma + "-ledger" }
 
-// ClaimName of the PVC with the data.
-//
-// Deprecated: use PVCName.
-func ClaimName(chroma string) string { return PVCName(chroma) }
-
-// ClaimObjectName is the name that the first release gave the Object of the PVC.
-//
-// Deprecated: use PVCObjectName, or FormerPVCObjectName for the objects of the first release.
-func ClaimObjectName(chroma string) string { return FormerPVCObjectName(chroma) }
-
-// UnmarshalJSON also reads the status that the first release stored. It has claimUID and acceptedClaim instead of pvcUID and
-// acceptedPVC, and its components are a map.
+// UnmarshalJSON moves claimUID, acceptedClaim and dataBefore into the fields that replace them, so the next write of the
+// status has each value once. It also reads the components of the first release, which are a map.
 func (s *ChromaStatus) UnmarshalJSON(text []byte) error {
 	type withoutMethods ChromaStatus
 	stored := struct {
@@ -61,6 +37,8 @@ func (s *ChromaStatus) UnmarshalJSON(text []byte) error {
 		return fmt.Errorf("cannot read the status: %w", err)
 	}
 	s.PVCUID, s.AcceptedPVC = cmp.Or(s.PVCUID, s.ClaimUID), cmp.Or(s.AcceptedPVC, s.AcceptedClaim)
+	s.DataAttempt = cmp.Or(s.DataAttempt, attemptIn(s.DataBefore))
+	s.ClaimUID, s.AcceptedClaim, s.DataBefore = "", "", ""
 	if len(stored.Components) == 0 {
 		return nil
 	}
@@ -70,6 +48,23 @@ func (s *ChromaStatus) UnmarshalJSON(text []byte) error {
 		return fmt.Errorf("cannot read status.components: %w", err)
 	}
 	return nil
+}
+
+// attemptIn reads dataBefore, which has the version record as the JSON of a status. Nil: the text has no record.
+func attemptIn(text string) *DataAttempt {
+	text, isSent := strings.CutPrefix(text, "sent ")
+	var opened ChromaStatus
+	if text == "" || json.Unmarshal([]byte(text), &opened) != nil || opened.DataRecord == "" {
+		return nil
+	}
+	attempt := &DataAttempt{
+		State: "Recorded", Record: opened.DataRecord, Product: opened.DataProduct, Versions: opened.DataVersions,
+		Ahead: opened.DataAhead, IncidentsSettled: opened.DataIncidentsSettled, RecoveryImage: opened.RecoveryImage,
+	}
+	if isSent {
+		attempt.State = "Sent"
+	}
+	return attempt
 }
 
 // componentsOf a list, or of a map by name.
@@ -88,6 +83,3 @@ func componentsOf(text []byte) ([]ComponentStatus, error) {
 	}
 	return list, err
 }
-
-// SetDeprecatedFields gives claimUID and acceptedClaim the values of the fields that replace them.
-func (s *ChromaStatus) SetDeprecatedFields() { s.ClaimUID, s.AcceptedClaim = s.PVCUID, s.AcceptedPVC }

@@ -19,12 +19,17 @@ func TestStatusOfEachReleaseIsRead(t *testing.T) {
 		},
 		"ClaimUID": {
 			stored: `{"claimUID":"a","acceptedClaim":"new/b"}`,
-			want:   ChromaStatus{PVCUID: "a", ClaimUID: "a", AcceptedPVC: "new/b", AcceptedClaim: "new/b"},
+			want:   ChromaStatus{PVCUID: "a", AcceptedPVC: "new/b"},
 		},
 		"NewNameWins": {
 			stored: `{"claimUID":"a","pvcUID":"b"}`,
-			want:   ChromaStatus{PVCUID: "b", ClaimUID: "a"},
+			want:   ChromaStatus{PVCUID: "b"},
 		},
+		"DataAttemptWins": {
+			stored: `{"dataBefore":"{\"dataRecord\":\"a/1\"}","dataAttempt":{"state":"Sent","record":"a/2"}}`,
+			want:   ChromaStatus{DataAttempt: &DataAttempt{State: "Sent", Record: "a/2"}},
+		},
+		"DataBeforeWithoutRecord": {stored: `{"dataBefore":"sent {}"}`},
 		"ComponentsByName": {
 			stored: `{"components": {"sysdb":{"replicas":1,"ready":1},"queryService":{"replicas":2,"ready":0,"members":0}}}`,
 			want: ChromaStatus{Components: []ComponentStatus{
