@@ -23,9 +23,7 @@ import (
 //
 //nolint:lll // A tag has one line.
 type Connector struct {
-	RetryTimeout    time.Duration `default:"5m" help:"How long to wait for a server that does not answer." name:"patience"`
-	Backlog         int           `env:"COMPACTOR_BACKLOG" help:"Bytes of large records that may wait for the compactor in a collection."`
-	CompactorMemory int64         `env:"COMPACTOR_MEMORY" help:"Memory limit of the compactors in bytes, for a warning."`
+	RetryTimeout time.Duration `default:"5m" help:"How long to wait for a server that does not answer." name:"patience"`
 }
 
 // Connect to a Chroma with the token and the certificate in its folders.
@@ -34,7 +32,6 @@ func (c Connector) Connect(to arguments.Chroma, config chromaapi.Config) (*chrom
 		return nil, errors.New("the URL of a server is missing")
 	}
 	config.URL, config.RetryTimeout, config.FirstContact = to.Server, c.RetryTimeout, c.RetryTimeout
-	config.Backlog, config.CompactorMemory = c.Backlog, c.CompactorMemory
 	config.Waiting = func(cause error) { fmt.Fprintf(os.Stderr, "waiting for %s: %v\n", to.Server, cause) }
 	if to.Tokens != "" {
 		files, err := proxy.ReadSecret(to.Tokens)

@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"uuid"
 
-	"github.com/google/uuid"
 	"github.com/prometheus/procfs"
 	"golang.org/x/sys/unix"
 
@@ -23,7 +23,8 @@ func WhyUnwritable(folder string) v1alpha1.Unwritable {
 	err := errors.Join(unix.Access(folder, unix.W_OK|unix.X_OK), unix.Access(filepath.Join(folder, state.File), unix.R_OK))
 	entries, _ := os.ReadDir(folder) // The error of the folder is known already.
 	for _, entry := range entries {
-		if isIndex := uuid.Validate(entry.Name()) == nil; isIndex || strings.HasPrefix(entry.Name(), sqlite.Database) {
+		_, parseErr := uuid.Parse(entry.Name())
+		if isIndex := parseErr == nil; isIndex || strings.HasPrefix(entry.Name(), sqlite.Database) {
 			if refusal := unix.Access(filepath.Join(folder, entry.Name()), unix.W_OK); refusal != nil {
 				err = errors.Join(err, refusal)
 				break

@@ -1,8 +1,12 @@
 // Package arguments has the agent's commands and their flags. The function and the plugin write them, and the agent and the simulator read
-// them. The tags are those of kong, which parses the agent's own command line.
+// them.
 //
-// The function compares the arguments with those of running Pods, and older agents read them. So never change how a flag is written, or the
-// order of the fields.
+// A field with the tag "help" is a flag. Its other tags are "name", "short", "default", "enum", "required" and "always". The fields of an
+// inner struct are flags too, after its "prefix".
+//
+// The function compares the arguments with those of running Pods. So never change how a flag is written, or the order of the fields.
+// The commands backup, continuous, announce and snapshots run with the image of the server's Pod, which an upgrade of the function does not
+// replace. So they must work without a flag that you add.
 package arguments
 
 import (
@@ -30,15 +34,15 @@ type Prepare struct {
 	PVC     string                  `always:"" help:"UID of the PVC." name:"pvc"`
 	Version compatibility.Version   `help:"Version of the server, like chroma=1.5.9." required:""`
 	KeepLog bool                    `default:"true" help:"Keep the log, so that a damaged index can be built again."`
-	Known   []compatibility.Version `help:"Versions that opened the data, from the version record of the function." sep:"none"`
+	Known   []compatibility.Version `help:"Versions that opened the data, from the version record of the function."`
 	Last    compatibility.Version   `help:"Version that opened the data last, from the version record of the function."`
 	Unknown bool                    `help:"The function does not know which versions opened the data. Only the volume can decide."`
 	// Annotation can have all annotations of the Chroma. Only those that allow a version are written.
-	Annotation compatibility.Overrides `help:"Annotation of the Chroma that allows a version." mapsep:"none"`
+	Annotation compatibility.Overrides `help:"Annotation of the Chroma that allows a version."`
 	// Compact is the value of the annotation. The volume remembers it, because this command runs again after a reboot.
 	Compact       string `help:"Give space back and erase deleted data, once for each value."`
 	RemoveFolders bool   `help:"With --compact, also remove the folders *.damaged and lost-*."`
-	Tuning        string `default:"" enum:",None,Standard,LargeCollection" help:"What to add to the database to speed up requests. Default: Standard."`
+	Tuning        string `enum:",None,Standard,LargeCollection" help:"What to add to the database to speed up requests. Default: Standard."`
 }
 
 func (*Prepare) name() string { return CommandPrepare }
@@ -59,7 +63,7 @@ type Watch struct {
 	Certificate string `help:"Folder with the certificate of the proxy. Without it, the proxy does not use TLS."`
 	// History is a pointer, because a user can choose 0.
 	History *time.Duration `help:"How long the log keeps old states. Default: 48h."`
-	// LimitedTokens have a Secret of their own, which an older agent does not read. It would let them open the whole server.
+	// LimitedTokens have a Secret of their own, so that nothing mistakes them for tokens of the whole server.
 	LimitedTokens string `help:"Folder with the tokens for one tenant or database."`
 	Continuous    bool   `help:"Serve a continuous backup. The history then lasts at least an hour."`
 	ExactSearch   bool   `help:"Answer a search in the proxy if its filter has few matches."`
@@ -83,6 +87,15 @@ type Gateway struct {
 	Distributed   bool   `help:"The server is distributed Chroma: also hold requests while its log restarts, and refuse records that it cannot index."`
 }
 
+// Variables of the gateway. They are no flags, because a gateway keeps its Pods and their image if the agent is disabled.
+const (
+	// VariableBacklog has the value of Compactors.Backlog.
+	VariableBacklog = "COMPACTOR_BACKLOG"
+	// VariableOrigins has the origins that the server allows in browsers, with spaces between them. With them, a gateway can answer a page
+	// before it has reached the server.
+	VariableOrigins = "CORS_ALLOW_ORIGINS"
+)
+
 func (*Gateway) name() string { return CommandGateway }
 
 // Proxy checks the tokens in front of a frontend of distributed Chroma.
@@ -104,7 +117,7 @@ type Backup struct {
 	Name      string         `help:"Name of the Chroma." required:""`
 	Product   string         `always:"" help:"Product of the image."`
 	Image     string         `help:"Image of the server."`
-	Keep      map[string]int `help:"Complete snapshots of this Chroma to keep, like daily=7. Without it, all stay." mapsep:"none"`
+	Keep      map[string]int `help:"Complete snapshots of this Chroma to keep, like daily=7. Without it, all stay."`
 
 	ConfirmLoss  string `help:"ID of the snapshot before a loss of records. It ends the warning and the protection."`
 	Restored     string `help:"Last successful restore of the object, as SNAPSHOT@TIME. It can end the warning of a loss."`
@@ -112,7 +125,7 @@ type Backup struct {
 	Replacement  string `help:"ID of the restore with which a user has replaced the volume."`
 }
 
-// ConfirmLoss is the argument that the plugin adds to a Backup or an Export of any release.
+// ConfirmLoss is the argument that the plugin adds to a Backup or an Export.
 func ConfirmLoss(id string) string { return "--confirm-loss=" + id }
 
 func (*Backup) name() string { return CommandBackup }
@@ -127,11 +140,9 @@ type Restore struct {
 	At       *time.Time `help:"Restore the records as they were at the end of this second."`
 	OnCreate bool       `help:"Succeed without a restore if the repository provably has no backup of this Chroma."`
 	Origin   string     `help:"Fingerprint of spec.storage.source. Fail unless the backup descends from that source."`
+	// ID begins with the UID of the Chroma and a slash. With it, the command may report a report.Restore.
+	ID string `help:"Tells the restores of one volume apart." name:"id"`
 }
-
-// VariableRestoreID tells the restores of one volume apart. With it, the command restore may report a report.Restore. It is
-// no flag, which an older agent would refuse.
-const VariableRestoreID = "CHROMA_RESTORE_ID"
 
 // VariableNeedsData is not empty if the volume has had data. If it is empty now, restore leaves it alone, and prepare
 // keeps the server from starting.
@@ -145,8 +156,8 @@ const (
 	VariableMemoryLimit = "CHROMA_MEMORY_LIMIT"
 )
 
-// CommandHold comes before the arguments of a backup during a restore, so that a manual Job fails. An older agent would
-// ignore a flag, but it fails with an unknown command.
+// CommandHold comes before the arguments of a backup during a restore, so that a manual Job fails. It is no flag, because
+// a backup ignores the flags that it does not know.
 const CommandHold = "hold"
 
 func (*Restore) name() string { return CommandRestore }
@@ -156,14 +167,15 @@ type Snapshots struct {
 	Of string `help:"Chroma whose backups to list, as NAMESPACE/NAME." required:""`
 }
 
-// VariableListedSnapshot has the ID of a snapshot with steps. The list then ends their chain with that snapshot. It is
-// no flag, which an older agent would refuse.
-const VariableListedSnapshot = "CHROMA_LISTED_SNAPSHOT"
-
-// VariableReadSnapshot has the ID of a backup to read from the store. Its entry in the list then has ProvenAt.
-const VariableReadSnapshot = "CHROMA_READ_SNAPSHOT"
+// Variables of snapshots. They are no flags, because the list must also work with the image of the server's Pod.
+const (
+	// VariableListedSnapshot has the ID of a snapshot with steps. The list then ends their chain with that snapshot.
+	VariableListedSnapshot = "CHROMA_LISTED_SNAPSHOT"
+	// VariableReadSnapshot has the ID of a backup to read from the store. Its entry in the list then has ProvenAt.
+	VariableReadSnapshot = "CHROMA_READ_SNAPSHOT"
+)
 
 func (*Snapshots) name() string { return CommandSnapshots }
 
-// CodeOfParser is the exit code of an agent that does not know a command or a flag, because it is too old.
+// CodeOfParser is the exit code of an agent that cannot read its arguments, because its image has another version than their author.
 const CodeOfParser = 80

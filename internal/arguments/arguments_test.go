@@ -1,12 +1,12 @@
 package arguments
 
 import (
+	"errors"
 	"math/rand/v2"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/alecthomas/kong"
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
@@ -97,7 +97,7 @@ func TestParseReadsOtherReleases(t *testing.T) {
 	}
 }
 
-// roundTrip wants a command back from Parse and from kong, the agent's parser.
+// roundTrip wants a command back from Parse and from the agent's Flags.
 func roundTrip[T any, C interface {
 	*T
 	Command
@@ -109,9 +109,10 @@ func roundTrip[T any, C interface {
 		t.Fatalf("Parse(%q): error %v, -want, +got:\n%s", written, err, diff)
 	}
 	var ofAgent T
-	_, err = kong.Must(&ofAgent).Parse(written[1:])
+	flags := Flags(&ofAgent)
+	err = errors.Join(flags.Parse(written[1:]), Check(flags))
 	if diff := cmp.Diff(want, ofAgent, cmpopts.EquateEmpty()); diff != "" || err != nil {
-		t.Fatalf("kong.Parse(%q): error %v, -want, +got:\n%s", written, err, diff)
+		t.Fatalf("Flags().Parse(%q): error %v, -want, +got:\n%s", written, err, diff)
 	}
 }
 
@@ -139,7 +140,7 @@ func TestRoundTrip(t *testing.T) {
 			prepare.Annotation[pick(compatibility.Allowances()...)] = word()
 			backup.Keep[pick("last", "daily", "weekly", "monthly")] = 1 + random.IntN(1000)
 		}
-		restore := Restore{Folder: word(), Of: word(), Snapshot: word()}
+		restore := Restore{Folder: word(), Of: word(), Snapshot: word(), ID: maybe()}
 		if random.IntN(2) == 0 {
 			restore.Before = new(time.Unix(random.Int64N(1<<32), 0))
 		}
@@ -152,8 +153,9 @@ func TestRoundTrip(t *testing.T) {
 		chroma, vald := Chroma{maybe(), maybe(), maybe()}, Vald{maybe(), []string{word(), word()}}
 		choice := Choice{Tenants: []string{word()}, ToCollection: maybe(), RenameKeys: []string{word()}}
 		roundTrip(t, Export{Chroma: chroma, Vald: vald, Postgres: maybe(), Keep: backup.Keep})
+		roundTrip(t, Export{ValdRestarts: map[string]ValdRestart{word(): {Time: time.Unix(random.Int64N(1<<32), 0), Restored: 1}}})
 		roundTrip(t, Import{Chroma: chroma, Vald: vald, Choice: choice, Snapshot: word(), Before: restore.Before})
-		roundTrip(t, Copy{Source: chroma, Target: Chroma{Server: word()}, Choice: choice, DeleteLast: true})
+		roundTrip(t, Copy{Source: chroma, Target: Chroma{Server: word()}, Choice: choice, Compactors: Compactors{1, 1 << 40}})
 		roundTrip(t, Copy{SourceVald: Vald{Gateway: word()}, TargetVald: Vald{Agents: []string{word(), word()}}})
 		roundTrip(t, Gateway{Server: word(), HoldTimeout: new(time.Duration(random.Int64())), Distributed: true})
 		roundTrip(t, Proxy{Server: word(), LimitedTokens: maybe()})

@@ -7,13 +7,13 @@ import (
 
 // A Choice says which collections a copy or a restore takes, and what they are called in the target.
 type Choice struct {
-	Tenants      []string `help:"Tenant to take." name:"tenant" sep:"none"`
-	Databases    []string `help:"Database to take." name:"database" sep:"none"`
-	Collections  []string `help:"Collection to take." name:"collection" sep:"none"`
+	Tenants      []string `help:"Tenant to take." name:"tenant"`
+	Databases    []string `help:"Database to take." name:"database"`
+	Collections  []string `help:"Collection to take." name:"collection"`
 	ToTenant     string   `help:"Name of the tenant in the target."`
 	ToDatabase   string   `help:"Name of the database in the target."`
 	ToCollection string   `help:"Name of the collection in the target."`
-	RenameKeys   []string `help:"New name of a metadata key, as OLD=NEW." name:"rename-key" sep:"none"`
+	RenameKeys   []string `help:"New name of a metadata key, as OLD=NEW." name:"rename-key"`
 }
 
 // Keys returns the new name of each key in RenameKeys. The old name can be empty, or have an equals sign.

@@ -10,7 +10,7 @@ const (
 
 // Continuous saves the writes of a running server in steps. Its full backups delete no others, so Keep has no effect.
 type Continuous struct {
-	Backup `embed:""`
+	Backup
 
 	Interval *time.Duration `help:"Time between two steps. Default: 10s."`
 }

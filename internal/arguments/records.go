@@ -15,24 +15,9 @@ const (
 const (
 	VariablePostgresUser     = "SYSDB_USERNAME"
 	VariablePostgresPassword = "SYSDB_PASSWORD"
-	// VariablePostgresCA names a file. The client of Postgres reads it itself, also in earlier agents.
+	// VariablePostgresCA names a file. The client of Postgres reads it itself.
 	VariablePostgresCA = "PGSSLROOTCERT"
 )
-
-// VariableBacklog has how many bytes of large records may wait for the compactor in a collection of distributed Chroma.
-// It is no flag, which an older agent would refuse.
-const VariableBacklog = "COMPACTOR_BACKLOG"
-
-// VariableCompactorMemory has the memory limit of the compactors in bytes. It is no flag, for the same reason.
-const VariableCompactorMemory = "COMPACTOR_MEMORY"
-
-// VariableOrigins has the origins that the server allows in browsers, with spaces between them. With them, a gateway can answer a page
-// before it has reached the server. It is no flag, which an older agent would refuse.
-const VariableOrigins = "CORS_ALLOW_ORIGINS"
-
-// VariableValdRestarts has a ValdRestart for each agent's name, as JSON. It is no flag, which an older agent would
-// refuse.
-const VariableValdRestarts = "VALD_RESTARTS"
 
 // A ValdRestart is the last start of an agent that has served before. The API of Vald does not show it.
 type ValdRestart struct {
@@ -53,13 +38,19 @@ type Chroma struct {
 // A Vald is how a Job reaches one ValdRelease.
 type Vald struct {
 	Gateway string   `help:"Gateway of Vald, as HOST:PORT." name:"vald-gateway"`
-	Agents  []string `help:"Each agent that Vald must have, as HOST:PORT." name:"vald-agent" sep:"none"`
+	Agents  []string `help:"Each agent that Vald must have, as HOST:PORT." name:"vald-agent"`
+}
+
+// Compactors are those of a distributed Chroma to which a Job writes. Zero: the target has none, or their size is unknown.
+type Compactors struct {
+	Backlog int   `help:"Bytes of large records that may wait for the compactor in a collection."`
+	Memory  int64 `help:"Memory limit of the compactors in bytes, for a warning." name:"compactor-memory"`
 }
 
 // Export backs up a distributed Chroma or a Vald through its API. It has either a Chroma or a Vald.
 type Export struct {
-	Chroma   Chroma `embed:""`
-	Vald     Vald   `embed:""`
+	Chroma   Chroma
+	Vald     Vald
 	Postgres string `help:"URL of the database that lists the tenants, without credentials."`
 	Folder   string `help:"Folder for a temporary copy of the records." required:""`
 	UID      string `help:"UID of the object." name:"uid" required:""`
@@ -68,11 +59,13 @@ type Export struct {
 	Name      string         `help:"Name of the backups." required:""`
 	Product   string         `help:"Product of the image."`
 	Image     string         `help:"Image of the server."`
-	Keep      map[string]int `help:"Complete snapshots of this object to keep, like daily=7. Without it, all stay." mapsep:"none"`
+	Keep      map[string]int `help:"Complete snapshots of this object to keep, like daily=7. Without it, all stay."`
 
 	ConfirmLoss  string `help:"ID of the snapshot before a loss of records. It ends the warning and the protection."`
 	Restored     string `help:"Last successful restore of the object, as SNAPSHOT@TIME. It can end the warning of a loss."`
 	SkipReadBack bool   `help:"Do not read the backup back from the store."`
+
+	ValdRestarts map[string]ValdRestart `help:"Last restart of each agent of Vald, by its name."`
 }
 
 // ValdBackupName tells the backups of a ValdOperatorRelease from those of a Chroma with the same name, which has no colon.
@@ -82,9 +75,9 @@ func (*Export) name() string { return CommandExport }
 
 // Import restores a backup that was made through the API. It has either a Chroma or a Vald.
 type Import struct {
-	Chroma   Chroma     `embed:""`
-	Vald     Vald       `embed:""`
-	Choice   Choice     `embed:""`
+	Chroma   Chroma
+	Vald     Vald
+	Choice   Choice
 	Folder   string     `help:"Folder for a temporary copy of the records." required:""`
 	Of       string     `help:"Name of the backups, as NAME or NAMESPACE/NAME." required:""`
 	Snapshot string     `default:"latest" help:"ID of the snapshot, or latest."`
@@ -98,26 +91,30 @@ type Import struct {
 	Postgres string     `help:"URL of the database that lists the tenants, without credentials."`
 	Into     string     `help:"Target as NAMESPACE/NAME, for the commands in messages."`
 	Secret   string     `help:"Name of the Secret of the repository, for the commands in messages."`
+
+	Compactors Compactors
 }
 
 func (*Import) name() string { return CommandImport }
 
 // Copy records from one Chroma to another, or from one Vald to another.
 type Copy struct {
-	Source      Chroma `embed:"" prefix:"source-"`
-	Target      Chroma `embed:"" prefix:"target-"`
-	SourceVald  Vald   `embed:"" prefix:"source-"`
-	TargetVald  Vald   `embed:"" prefix:"target-"`
-	Choice      Choice `embed:""`
-	OnlyMissing bool   `help:"Overwrite no record."`
-	Delete      bool   `help:"Delete the records that only the target has."`
-	DeleteLast  bool   `help:"No effect. An agent that would delete after a failure refuses this flag." hidden:""`
-	DryRun      bool   `help:"Only compare."`
-	Yes         bool   `help:"Overwrite and delete. Without it, the command writes nothing if it would have to."`
+	Source      Chroma `prefix:"source-"`
+	Target      Chroma `prefix:"target-"`
+	SourceVald  Vald   `prefix:"source-"`
+	TargetVald  Vald   `prefix:"target-"`
+	Choice      Choice
+	OnlyMissing bool `help:"Overwrite no record."`
+	Delete      bool `help:"Delete the records that only the target has."`
+	// DeleteLast protects a Job that has to take its image from a running Pod, because the user may not read the Function.
+	DeleteLast bool `help:"No effect. An agent that would delete after a failure refuses this flag."`
+	DryRun     bool `help:"Only compare."`
+	Yes        bool `help:"Overwrite and delete. Without it, the command writes nothing if it would have to."`
 
-	// An agent that would let a damaged source overwrite or delete refuses these flags.
 	Suspect            string   `help:"Why the source is suspect. The copy then only adds records."`
-	SuspectCollections []string `help:"Limit --suspect to this name." name:"suspect-collection" sep:"none"`
+	SuspectCollections []string `help:"Limit --suspect to this name." name:"suspect-collection"`
+
+	Compactors Compactors
 }
 
 func (*Copy) name() string { return CommandCopy }

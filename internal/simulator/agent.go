@@ -33,14 +33,14 @@ func (c *kubelet) runAgent(pod *unstructured.Unstructured, pvcs, written []strin
 		return 0, ""
 	}
 	told, err := arguments.Parse[arguments.Prepare](written)
+	if err != nil {
+		return arguments.CodeOfParser, ""
+	}
 	volume := c.volume(pvcs[0])
 	var status chroma.VolumeStatus
-	switch {
-	case err != nil:
-		status = told.Request().Failed(err.Error())
-	case needsData && volume.Empty():
+	if needsData && volume.Empty() {
 		status = report.Emptied()
-	default:
+	} else {
 		status = volume.prepare(told.Request(), told.KeepLog, memoryLimit(pod))
 		status.HistoryShortened, status.Compact = volume.HistoryShortened, volume.compact(told, status.State, c.Now())
 	}

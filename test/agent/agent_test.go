@@ -154,9 +154,6 @@ func TestFailureStopsNoServer(t *testing.T) {
 	if status, code := prepare(t, missing, "1.5.9", "--unknown"); status.State != v1alpha1.VolumeRefused || code != 1 {
 		t.Errorf("only the volume can decide: want exit code 1, got %d, %+v", code, status)
 	}
-	if status, code := prepare(t, t.TempDir(), "1.5.9", "--newer=1"); status.State != v1alpha1.VolumeEmpty || code != 0 {
-		t.Errorf("a flag of a newer function: want exit code 0, got %d, %+v", code, status)
-	}
 }
 
 func TestNewVolumeKeepsLogFromFirstWrite(t *testing.T) {

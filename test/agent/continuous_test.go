@@ -359,7 +359,7 @@ func TestLostStepFailsRestore(t *testing.T) {
 		must(t, os.Remove(path))
 	}
 	folder := t.TempDir()
-	message := wantEnd(t, withID(s.secret, "1"), fillCommand(folder), 1, "cannot restore step ", "The newest whole backup is")
+	message := wantEnd(t, s.secret, fillCommand(folder), 1, "cannot restore step ", "The newest whole backup is")
 	if !chromadb.IsEmpty(t.Context(), folder) {
 		t.Error("want an empty volume after the failure")
 	}
@@ -408,7 +408,7 @@ func TestTwoClustersKeepTheirSteps(t *testing.T) {
 			s.awaitSaved()
 		}
 	}
-	wantEnd(t, withID(first.secret, "1"), fillCommand(t.TempDir()), 1, "several Chromas")
+	wantEnd(t, first.secret, fillCommand(t.TempDir()), 1, "several Chromas")
 	for _, one := range first.wantBackups("FFSS")[2:] {
 		first.wantRestored(contentsOf(t, clusters[one.OwnerUID].chroma), "--snapshot="+one.Snapshot[:8])
 	}

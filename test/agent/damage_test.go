@@ -96,7 +96,7 @@ func flip(path string) error {
 func (r smallRepository) restore(t *testing.T, secret []string, of, id string) (records int, message string) {
 	t.Helper()
 	folder := t.TempDir()
-	message, succeeded := run(t, withID(secret, "1"), "restore", "--on-create", "--folder="+folder, "--of="+of, "--snapshot="+id)
+	message, succeeded := run(t, secret, "restore", "--id=owner/1", "--on-create", "--folder="+folder, "--of="+of, "--snapshot="+id)
 	if !succeeded {
 		if !chromadb.IsEmpty(t.Context(), folder) {
 			t.Errorf("want an empty volume after: %s", message)

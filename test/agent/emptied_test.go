@@ -52,14 +52,14 @@ func wantEmptied(t *testing.T, secret []string, folder, version string) {
 		}
 	}
 	wantRefusal()
-	wantEnd(t, withID(secret, "first"), fillCommand(folder), 0, foundJSON(report.FoundData))
+	wantEnd(t, secret, fillCommand(folder, "--id=owner/first"), 0, foundJSON(report.FoundData))
 	wantRefusal()
 }
 
 // wantRefilled restores a volume in place.
 func wantRefilled(t *testing.T, secret []string, folder, version string, want map[string]any) {
 	t.Helper()
-	wantEnd(t, withID(secret, "emptied"), fillCommand(folder), 0, "Restored")
+	wantEnd(t, secret, fillCommand(folder, "--id=owner/emptied"), 0, "Restored")
 	if status, _ := prepare(t, folder, version); !report.Protected(status.State) || report.HasSuspectVectors(status) {
 		t.Errorf("want protected data, got %+v", status)
 	}

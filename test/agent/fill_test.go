@@ -57,12 +57,9 @@ func wantEnd(t *testing.T, secret, command []string, code int, parts ...string) 
 	return message
 }
 
-func withID(secret []string, id string) []string {
-	return append(slices.Clip(secret), arguments.VariableRestoreID+"=owner/"+id)
-}
-
-func fillCommand(folder string) []string {
-	return arguments.Write(&arguments.Restore{Folder: folder, Of: "apps/demo", OnCreate: true})
+// fillCommand is that of a Pod. A later flag replaces an earlier one, like the ID.
+func fillCommand(folder string, more ...string) []string {
+	return append(arguments.Write(&arguments.Restore{Folder: folder, Of: "apps/demo", OnCreate: true, ID: "owner/1"}), more...)
 }
 
 func foundJSON(found report.Found) string { return `"found":"` + string(found) + `"` }
@@ -131,7 +128,7 @@ func TestOnCreateStartsEmptyOnlyOnProof(t *testing.T) {
 				if tc.variable != "" {
 					secret = append(secret, strings.Split(tc.variable, " ")...)
 				}
-				wantEnd(t, append(withID(secret, "1"), "TMPDIR="+t.TempDir()), fillCommand(t.TempDir()), tc.code, tc.want)
+				wantEnd(t, append(slices.Clip(secret), "TMPDIR="+t.TempDir()), fillCommand(t.TempDir()), tc.code, tc.want)
 			})
 		})
 	}
@@ -149,7 +146,7 @@ func TestInterruptedCreationIsFinished(t *testing.T) {
 		_, _ = program.ChooseOwn(t.Context(), catalog.Choice{Of: "apps/demo"})
 		wantEnd(t, secret, []string{"snapshots", "--of=apps/demo"}, 1, "wrong password")
 		if program.Program = restic(t); next == "restore" {
-			wantEnd(t, withID(secret, "1"), fillCommand(t.TempDir()), 0, foundJSON(report.FoundNoBackup))
+			wantEnd(t, secret, fillCommand(t.TempDir()), 0, foundJSON(report.FoundNoBackup))
 		} else {
 			_, err := program.Prepare(t.Context(), catalog.Source{UID: "1", Namespace: "apps", Name: "demo"})
 			must(t, err)
@@ -171,14 +168,14 @@ func TestFillRepeatsItsResult(t *testing.T) {
 		func() string { return "Restored the backup " + f.mustBackup(t, secret).Snapshot[:8] },
 	} {
 		folder := t.TempDir()
-		first := wantEnd(t, withID(secret, "1"), fillCommand(folder), 0, step())
-		wantEnd(t, withID(nil, "1"), fillCommand(folder), 0, first)
+		first := wantEnd(t, secret, fillCommand(folder), 0, step())
+		wantEnd(t, nil, fillCommand(folder), 0, first)
 		if status, code := prepare(t, folder, version); code != 0 {
 			t.Fatalf("prepare refuses the volume: %+v", status)
 		}
 		server.StopClean(t, server.Start(t, server.Require(t, version), server.Options{Volume: folder}))
-		wantEnd(t, withID(nil, "1"), fillCommand(folder), 0, first)
-		wantEnd(t, withID(nil, "2"), fillCommand(folder), 0, foundJSON(report.FoundData))
+		wantEnd(t, nil, fillCommand(folder), 0, first)
+		wantEnd(t, nil, fillCommand(folder, "--id=owner/2"), 0, foundJSON(report.FoundData))
 	}
 }
 
@@ -188,7 +185,7 @@ func TestFillKeepsItsSnapshot(t *testing.T) {
 	f.stop()
 	// A user's snapshot of a whole volume has the files of that volume's restore.
 	must(t, state.Restore{ID: "other"}.Write(f.folder), os.Mkdir(filepath.Join(f.folder, ".restore"), 0o700))
-	secret, folder := withID(f.store.secret("demo", password), "1"), t.TempDir()
+	secret, folder := f.store.secret("demo", password), t.TempDir()
 	first := saveFolder(t, secret, f.folder, "--host=apps/demo")
 	index := filepath.Join(f.store.folder, "buckets", "backups", "demo", "index")
 	must(t, os.Rename(index, index+"-away"))

@@ -24,7 +24,6 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
@@ -453,14 +452,13 @@ func TestRestoreNamesSizeOfVolume(t *testing.T) {
 	f.mustSave(t, f.secret)
 	small := t.TempDir()
 	mountSmall(t, small, 16, 0)
-	f.secret = append(f.secret, arguments.VariableRestoreID+"=of-this-pod")
-	message, succeeded := run(t, f.secret, "restore", "--folder="+small, "--of=demo")
+	message, succeeded := run(t, f.secret, "restore", "--id=of-this-pod", "--folder="+small, "--of=demo")
 	result := report.ReadRestore(message)
 	if succeeded || result.Found != report.FoundSmallVolume {
 		t.Fatalf("want a size, got %s", message)
 	}
 	mountSmall(t, small, int(result.Needs.Size>>20), unix.MS_REMOUNT)
-	if message, succeeded := run(t, f.secret, "restore", "--folder="+small, "--of=demo"); !succeeded {
+	if message, succeeded := run(t, f.secret, "restore", "--id=of-this-pod", "--folder="+small, "--of=demo"); !succeeded {
 		t.Fatal(message)
 	}
 	if status, _ := prepare(t, small, version); status.State != v1alpha1.VolumeIndexRebuilt || status.Needs != nil && status.Needs.Full {

@@ -20,8 +20,8 @@ func TestEmptiedVolumeGetsOwnBackup(t *testing.T) {
 	foreign := production.mustSave(t, secret, "--uid=second-cluster")
 	production.stop()
 
-	command := arguments.Write(&arguments.Restore{Folder: t.TempDir(), Of: "apps/demo", Snapshot: "latest"})
-	message, succeeded := run(t, append(secret, arguments.VariableRestoreID+"=demo/emptied"), command...)
+	command := arguments.Write(&arguments.Restore{Folder: t.TempDir(), Of: "apps/demo", Snapshot: "latest", ID: "demo/emptied"})
+	message, succeeded := run(t, secret, command...)
 	if !succeeded || !strings.Contains(message, own.Snapshot[:8]) {
 		t.Errorf("want the own backup %.8s, and not %.8s of the other cluster: %s", own.Snapshot, foreign.Snapshot, message)
 	}

@@ -17,8 +17,8 @@ func TestBackupsRememberSourceAndReplacement(t *testing.T) {
 	secret := f.store.secret("demo", password)
 	wantFill := func(origin string, code int, text string) {
 		t.Helper()
-		command := arguments.Write(&arguments.Restore{Folder: t.TempDir(), Of: "apps/demo", Origin: origin})
-		wantEnd(t, withID(secret, "1"), command, code, text)
+		command := arguments.Write(&arguments.Restore{Folder: t.TempDir(), Of: "apps/demo", Origin: origin, ID: "owner/1"})
+		wantEnd(t, secret, command, code, text)
 	}
 	wantFill("a/s", 1, foundJSON(report.FoundNewSource))
 	f.mustSave(t, append(slices.Clip(secret), arguments.VariableOrigin+"=a/s"))

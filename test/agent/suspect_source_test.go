@@ -68,8 +68,8 @@ func TestCopyObeysSuspicionOfPlugin(t *testing.T) {
 	command := agent(t, "copy", "--source-server="+source, "--target-server="+target, "--delete", "--yes",
 		"--suspect=it is damaged", "--suspect-collection=docs", "--termination-log="+filepath.Join(t.TempDir(), "log"))
 	output, err := command.CombinedOutput()
-	if command.ProcessState.ExitCode() != 4 || !strings.Contains(string(output), `"gaps":[`) {
-		t.Errorf("want the exit code 4, and a gap for released plugins, got %v:\n%s", err, output)
+	if command.ProcessState.ExitCode() != 4 || !strings.Contains(string(output), `"suspect":"it is damaged"`) {
+		t.Errorf("want the exit code 4, and the cause in the report, got %v:\n%s", err, output)
 	}
 	wantDefaultTenant(t, target, docs("old", map[string]float32{"a": 1, "b": 7, "c": 3}))
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"regexp"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -31,6 +32,8 @@ type fragileVald struct {
 	addresses []string
 	gateway   string
 	variables []string
+	// restarts are the flags of a backup after reportRestart.
+	restarts []string
 }
 
 func newFragileVald(t *testing.T) *fragileVald {
@@ -64,7 +67,7 @@ func (v *fragileVald) startEmpty(agent int) {
 func (v *fragileVald) reportRestart(agent string, restored int64) {
 	restarts, err := json.Marshal(map[string]arguments.ValdRestart{agent: {Time: time.Now(), Restored: restored}})
 	must(v.T, err)
-	v.variables = append(v.variables, arguments.VariableValdRestarts+"="+string(restarts))
+	v.restarts = []string{"--vald-restarts=" + string(restarts)}
 }
 
 func (v *fragileVald) insert(agent int, name string, count int) {
@@ -81,7 +84,7 @@ func (v *fragileVald) insert(agent int, name string, count int) {
 func (v *fragileVald) backUp(more ...string) (status v1alpha1.BackupStatus) {
 	v.Helper()
 	command := []string{"export", v.gateway, "--folder=" + v.TempDir(), "--uid=first", "--namespace=apps", "--name=demo", "--keep=last=1"}
-	message, succeeded := run(v.T, v.variables, append(command, more...)...)
+	message, succeeded := run(v.T, v.variables, slices.Concat(command, v.restarts, more)...)
 	if json.Unmarshal([]byte(message), &status) != nil || !succeeded {
 		v.Fatalf("want a backup, got %s", message)
 	}
@@ -113,7 +116,7 @@ func TestNewVectorsHideNoLostIndex(t *testing.T) {
 	wantBackups(t, v.variables, 874, 1080)
 
 	other := newFragileVald(t)
-	other.variables = v.variables
+	other.variables, other.restarts = v.variables, v.restarts
 	other.insert(0, "kept", 1)
 	if message, succeeded := other.restoreLatest("--overwrite"); succeeded || !strings.Contains(message, "does not overwrite") {
 		t.Errorf("want no overwrite from a suspect backup, got %s", message)

@@ -20,6 +20,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -38,7 +39,9 @@ func testBrowser(t *testing.T, s *site) {
 	stop := s.startPod(t, volume, overlay)
 	patient, impatient := s.startGateway(t), s.startGateway(t, "--hold-timeout=1s")
 	// These gateways get no request of a page before the server is away.
-	uninformed, informed := s.startGateway(t), s.startGateway(t, "--hold-timeout=1s", "--origins="+browser.origin)
+	uninformed := s.startGateway(t)
+	t.Setenv(arguments.VariableOrigins, browser.origin)
+	informed := s.startGateway(t, "--hold-timeout=1s")
 	own, foreign := createCollection(t, s, "acme", "shop"), createCollection(t, s, "press", "blog")
 
 	ok, nothing := []string{"ok"}, []string{"ChromaConnectionError: ", "Failed to connect"}

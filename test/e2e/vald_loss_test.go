@@ -18,7 +18,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/valdclient"
 	"github.com/function-chroma/function-chroma/test/e2e/cluster"
 )
@@ -91,8 +90,8 @@ func (s *valdScene) harmSecondAgent(files string, harm func(string) error) {
 func (s *valdScene) waitRestartsInCronJob(want bool) {
 	s.Helper()
 	s.poll(fmt.Sprint("restarts in the CronJob: ", want), func() (string, bool) {
-		variables := s.kubectl("get", "cronjobs", "-o", "jsonpath={..env[*].name}")
-		return variables, strings.Contains(variables, arguments.VariableValdRestarts) == want
+		flags := s.kubectl("get", "cronjobs", "-o", "jsonpath={..args[*]}")
+		return flags, strings.Contains(flags, "--vald-restarts=") == want
 	})
 }
 

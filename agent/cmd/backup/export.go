@@ -37,7 +37,7 @@ func (e Export) run(ctx context.Context, out io.Writer) (*v1alpha1.BackupStatus,
 			Of:          catalog.Source{UID: e.UID, Namespace: e.Namespace, Name: e.Name},
 			ConfirmLoss: e.ConfirmLoss, Restored: catalog.ParseRestore(e.Restored),
 		},
-		keep: e.Keep, image: e.Image, product: e.Product, skipReadBack: e.SkipReadBack, log: out,
+		keep: e.Keep, image: e.Image, product: e.Product, skipReadBack: e.SkipReadBack, log: out, valdRestarts: e.ValdRestarts,
 	})
 	if err != nil {
 		return nil, err

@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"context"
 	"io"
 
 	"github.com/function-chroma/function-chroma/agent/termination"
@@ -8,14 +9,16 @@ import (
 )
 
 // Hold takes the place of a backup during a restore.
-type Hold struct {
-	termination.Log
+type Hold struct{ termination.Log }
 
-	Backup []string `arg:"" help:"Arguments of the backup, which are ignored." optional:"" passthrough:"all"`
-}
+// Operands are the arguments of the backup.
+func (Hold) Operands() string { return "[ARGUMENT...]" }
+
+// SetOperands ignores them.
+func (Hold) SetOperands([]string) error { return nil }
 
 // Run refuses the backup.
-func (h Hold) Run(out io.Writer) error {
+func (h Hold) Run(_ context.Context, out io.Writer) error {
 	return h.Report(out, "", exit.Errorf(exit.Refused,
 		"no backup runs until the restore is verified. The condition DataRestored shows its state"))
 }

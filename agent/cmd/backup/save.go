@@ -15,6 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/repository"
 	"github.com/function-chroma/function-chroma/agent/restic"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/catalog"
 	"github.com/function-chroma/function-chroma/internal/receipt"
 )
@@ -26,6 +27,8 @@ type settings struct {
 	image, product string
 	skipReadBack   bool
 	log            io.Writer
+	// valdRestarts are by the name of the agent.
+	valdRestarts map[string]arguments.ValdRestart
 }
 
 // A saver puts one full backup into the repository.

@@ -3,10 +3,8 @@ package backup
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"io"
-	"os"
 	"slices"
 	"strings"
 	"time"
@@ -49,7 +47,7 @@ func (s saver) judgeAgents(
 func (s saver) takeCensus(
 	ctx context.Context, vald *valdstore.Store, earlier catalog.Catalog,
 ) (valdstore.Census, error) {
-	before := valdstore.Baseline{Restarts: valdRestarts()}
+	before := valdstore.Baseline{Restarts: s.valdRestarts}
 	previous, found := earlier.Previous(s.request.Of)
 	if previous.UID == s.request.Of.UID { // The agents of an earlier Vald only had the same names.
 		before.Time, before.Counts, before.Samples = previous.Time, previous.Agents, previous.Samples
@@ -64,15 +62,10 @@ func (s saver) takeCensus(
 	return census, err
 }
 
-func valdRestarts() (restarts map[string]arguments.ValdRestart) {
-	_ = json.Unmarshal([]byte(os.Getenv(arguments.VariableValdRestarts)), &restarts) // Without restarts, it is not set.
-	return restarts
-}
-
 // annotateCommand accepts the restarts of some agents. A condition recognizes a command by the namespace at its end.
 func (s saver) annotateCommand(agents []string) string {
 	var last time.Time
-	for agent, restart := range valdRestarts() {
+	for agent, restart := range s.valdRestarts {
 		if slices.Contains(agents, agent) && restart.Time.After(last) {
 			last = restart.Time
 		}

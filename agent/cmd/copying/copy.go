@@ -33,9 +33,6 @@ func (c Copy) Run(ctx context.Context, out io.Writer) error {
 	if exit.CodeOf(err) == exit.Usage { // Go ends a crashed program with the same code. The plugin changes it back.
 		err = exit.With(exit.Refused, err)
 	}
-	if len(report.Suspects()) > 0 { // Without a gap, a released plugin would call the copy verified.
-		report.Gaps = append(report.Gaps, "what the suspect source may have lost")
-	}
 	total := report.Total()
 	err = c.Report(out, fmt.Sprintf("Records in the source: %s. Written: %s. Deleted: %s.",
 		words.Number(total.Records), words.Number(total.Written), words.Number(total.Deleted)), err)
@@ -52,7 +49,7 @@ func (c Copy) run(ctx context.Context, out io.Writer) (transfer.Report, error) {
 		}
 		return nil
 	}})
-	to, targetErr := c.Connect(c.Target, chromaapi.Config{})
+	to, targetErr := c.Connect(c.Target, chromaapi.Config{Backlog: c.Compactors.Backlog, CompactorMemory: c.Compactors.Memory})
 	if err := errors.Join(sourceErr, targetErr); err != nil {
 		return transfer.Report{}, err
 	}

@@ -18,12 +18,24 @@ import (
 
 // Inspect a volume.
 type Inspect struct {
-	Folder string `arg:""            help:"Folder with chroma.sqlite3."`
-	Output string `default:"text"    enum:"text,json"                   help:"Output format: ${enum}." short:"o"`
+	Folder string
+	Output string `default:"text" enum:"text,json" help:"Output format: text or json." short:"o"`
+}
+
+// Operands has the folder with chroma.sqlite3.
+func (*Inspect) Operands() string { return "FOLDER" }
+
+// SetOperands takes the folder.
+func (i *Inspect) SetOperands(given []string) error {
+	if len(given) != 1 {
+		return errors.New("name one folder")
+	}
+	i.Folder = given[0]
+	return nil
 }
 
 // Run prints what the volume has.
-func (i Inspect) Run(ctx context.Context, out io.Writer) (err error) {
+func (i *Inspect) Run(ctx context.Context, out io.Writer) (err error) {
 	data, err := chromadb.Open(ctx, i.Folder, sqlite.OpenStopped)
 	if err != nil {
 		return fmt.Errorf("cannot inspect %s: %w", i.Folder, err)

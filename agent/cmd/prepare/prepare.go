@@ -8,8 +8,6 @@ import (
 	"io"
 	"os"
 	"runtime/debug"
-	"slices"
-	"strings"
 	"syscall"
 
 	"github.com/function-chroma/function-chroma/agent/fault"
@@ -118,19 +116,6 @@ func (p Prepare) failed(cause error) v1alpha1.VolumeStatus {
 		_ = state.NoteDamage(p.Folder, cause) // The next start meets the same error.
 	}
 	return report.WithSuspectVectors(status, last.SuspectVectors)
-}
-
-// RunUnparsed reports arguments that the agent cannot read. Another release of the function can write other values,
-// and that must not stop the server.
-func (p Prepare) RunUnparsed(ctx context.Context, out io.Writer, given []string, parseErr error) error {
-	p.Unknown = slices.Contains(given, "--unknown")
-	p.TerminationLog = "/dev/termination-log"
-	for _, argument := range given {
-		if folder, found := strings.CutPrefix(argument, "--folder="); found {
-			_, _ = node.LockVolume(ctx, folder, out) // It only waits, and fails only with its context.
-		}
-	}
-	return p.report(out, p.Request().Failed(parseErr.Error()))
 }
 
 func (p Prepare) prepare(ctx context.Context, out io.Writer) (status v1alpha1.VolumeStatus, err error) {

@@ -8,7 +8,9 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"os"
 	"runtime/debug"
+	"strconv"
 	"strings"
 
 	"k8s.io/utils/ptr"
@@ -33,8 +35,6 @@ type Gateway struct {
 	Proxy      string `default:":8000" help:"Address for clients."`
 	Address    string `default:":8001" help:"Address for the kubelet and Prometheus."`
 	Hibernated string `default:":8004" help:"Address that answers as a hibernated Chroma."`
-	Backlog    int    `env:"COMPACTOR_BACKLOG" help:"Bytes of large records that may wait for the compactor in a collection."`
-	Origins    string `env:"CORS_ALLOW_ORIGINS" help:"Origins that the server allows, with spaces between them. The gateway also learns them from the server."`
 }
 
 // Run until the Pod ends and its clients have left.
@@ -46,10 +46,11 @@ func (g Gateway) Run(ctx context.Context, out io.Writer) error {
 	debug.SetMemoryLimit(gatewayMemory)
 	logger := slog.New(slog.NewJSONHandler(out, nil))
 	log := func(err error) { fmt.Fprintln(out, err) }
+	backlog, _ := strconv.Atoi(os.Getenv(arguments.VariableBacklog)) // Without a limit, it is not set.
 	options := gateway.Options{
 		Server: server, HoldTimeout: ptr.Deref(g.HoldTimeout, v1alpha1.DefaultHoldTimeout),
-		Certificate: g.Certificate, Log: logger, Distributed: g.Distributed, Backlog: g.Backlog,
-		Origins: strings.Fields(g.Origins),
+		Certificate: g.Certificate, Log: logger, Distributed: g.Distributed, Backlog: backlog,
+		Origins: strings.Fields(os.Getenv(arguments.VariableOrigins)),
 	}
 	if g.Tokens != "" {
 		options.Tokens = proxy.NewTokens(g.Tokens, g.LimitedTokens, log)

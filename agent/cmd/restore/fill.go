@@ -88,15 +88,15 @@ func (r Restore) chooseOnce(
 ) (repository.Chosen, error) {
 	ctx = restic.WithConnectTimeout(ctx, repository.ConnectTimeout)
 	if earlier != "" && r.Snapshot == catalog.Latest {
-		same, err := repo.Choose(ctx, choiceOf(r.Of, earlier, r.Before))
+		same, err := repo.Choose(ctx, r.choice(earlier))
 		if !errors.Is(err, catalog.ErrNoChoice) {
 			return same, err
 		}
 	}
 	if r.Origin != "" && earlier == "" {
-		return repo.ChooseDescendant(ctx, choiceOf(r.Of, r.Snapshot, r.Before), arguments.ParseOrigin(r.Origin))
+		return repo.ChooseDescendant(ctx, r.choice(r.Snapshot), arguments.ParseOrigin(r.Origin))
 	}
-	chosen, err := choose(ctx, repo, choiceOf(r.Of, r.Snapshot, r.Before), r.OnCreate)
+	chosen, err := choose(ctx, repo, r.choice(r.Snapshot), r.OnCreate)
 	if _, none := errors.AsType[*catalog.NoBackupError](err); none && earlier != "" {
 		err = fmt.Errorf("the snapshot %.8s is gone since the restore began, and %s has no other", earlier, r.Of)
 	}

@@ -41,10 +41,8 @@ func (i Import) Run(ctx context.Context, out io.Writer) error {
 		errors.Is(err, transfer.ErrSelection) {
 		err = exit.With(exit.Refused, err)
 	}
-	if i.Into != "" {
-		message, err = shortened(message, longestMessage), forStatus(err)
-	}
-	if err == nil && i.Into != "" && !i.Plan && i.Vald.Gateway != "" {
+	message, err = shortened(message, longestMessage), forStatus(err)
+	if err == nil && !i.Plan && i.Vald.Gateway != "" {
 		return i.reportWithAgents(ctx, out, message)
 	}
 	return i.Report(out, message, err)
@@ -82,7 +80,7 @@ func (i Import) run(ctx context.Context, out io.Writer) (_ string, err error) {
 		defer vald.Close()
 		vald.InUse, to = i.OnlyMissing || i.Overwrite, vald
 	case i.Chroma.Server != "" || !i.Plan:
-		config := chromaapi.Config{Restores: true}
+		config := chromaapi.Config{Restores: true, Backlog: i.Compactors.Backlog, CompactorMemory: i.Compactors.Memory}
 		if i.Created != nil {
 			config.Tenants = func(ctx context.Context) ([]string, error) { return sysdb.Tenants(ctx, i.Postgres) }
 		}
@@ -158,8 +156,7 @@ func (i Import) apply(
 	options.OnlyMissing, options.Confirmed, options.DryRun = i.OnlyMissing, i.Overwrite, i.Plan
 	options.Progress, options.Warn = i.logRecords(out), records.LogWarning(out)
 	restore := from.Restore
-	// Older plugins pass no --into. They promise that the chosen collections have nothing but the backup.
-	if i.OnlyMissing || i.Overwrite || !options.Selection.All() && i.Into != "" {
+	if i.OnlyMissing || i.Overwrite || !options.Selection.All() {
 		restore = from.Merge
 	}
 	result, err := restore(ctx, to, options)

@@ -73,9 +73,6 @@ func (i Import) counts(result transfer.Report) []string {
 		}
 	}
 	add("The target had %s of them already.", total.Equal)
-	if i.Into == "" && !i.OnlyMissing && !i.Overwrite {
-		return sentences
-	}
 	overwritten := total.Different - total.Kept
 	add("Missing records written: %s.", total.Written-overwritten)
 	add("Records overwritten: %s.", overwritten)
@@ -97,9 +94,6 @@ func (i Import) counts(result transfer.Report) []string {
 
 // refuseOtherData adds the commands that accept such data.
 func (i Import) refuseOtherData(cause error, chosen repository.Chosen) error {
-	if i.Into == "" { // An older plugin does not have their flags.
-		return cause
-	}
 	commands := ".\nTo write only the missing records: " + i.restoreAgain(chosen, "--only-missing") +
 		"\nTo also overwrite the records that differ: " + i.restoreAgain(chosen, "--overwrite")
 	const longestCause = 400
@@ -118,7 +112,7 @@ func (i Import) refuseSuspect(chosen repository.Chosen, result transfer.Report) 
 	cause := fmt.Sprintf("the backup is suspect, so it does not overwrite the records that differ: %d. %.400s "+
 		"Choose another backup.", result.Total().Kept, strings.Join(result.Problems(), " "))
 	command := "\nTo write only the missing records: " + i.restoreAgain(chosen, "--only-missing")
-	if i.Into == "" || len(cause)+len(command) > longestMessage { // See refuseOtherData.
+	if len(cause)+len(command) > longestMessage { // See refuseOtherData.
 		command = ""
 	}
 	return exit.Errorf(code, "%s%s", cause, command)
@@ -127,10 +121,6 @@ func (i Import) refuseSuspect(chosen repository.Chosen, result transfer.Report) 
 // refuseFiles has the commands that bring a backup of files into a running Chroma.
 func (i Import) refuseFiles(chosen repository.Chosen) error {
 	cause := fmt.Sprintf("the backup %.8s has the files of a volume. Restore it into a new Chroma, and then", chosen.ID)
-	if i.Into == "" {
-		return exit.Errorf(exit.Refused, "%s use kubectl chroma copy: kubectl chroma restore %.8s --of %s --name NAME",
-			cause, chosen.ID, chosen.Of)
-	}
 	name := fmt.Sprintf("restored-%.8s", chosen.ID)
 	words := append([]string{"copy", name, i.targetName()}, choiceFlags(i.Choice)...)
 	if len(i.Choice.Tenants) == 0 {

@@ -46,8 +46,8 @@ func (r Restore) Run(ctx context.Context, out io.Writer) error {
 	if os.Getenv(arguments.VariableNeedsData) != "" && chromadb.IsEmpty(ctx, r.Folder) {
 		return r.ReportJSON(out, report.Restore{Found: report.FoundData, Message: "The restore of this Pod has ended."}, nil)
 	}
-	if id := os.Getenv(arguments.VariableRestoreID); id != "" {
-		result, err := r.fillOnce(ctx, id, out)
+	if r.ID != "" {
+		result, err := r.fillOnce(ctx, r.ID, out)
 		if errors.Is(err, catalog.ErrNewSource) {
 			result = report.Restore{Found: report.FoundNewSource, Message: "The next Pod restores spec.storage.source."}
 			return errors.Join(err, r.ReportJSON(out, result, nil))
@@ -77,7 +77,7 @@ func (r Restore) restore(ctx context.Context, folder string, out io.Writer) (str
 		return "", errors.New("spec.storage.source.backup has both at and before: remove one of them")
 	}
 	repo := r.Open(os.TempDir())
-	choice := choiceOf(r.Of, r.Snapshot, r.Before)
+	choice := r.choice(r.Snapshot)
 	if r.At != nil {
 		return r.restoreAt(ctx, repo, choice, folder, out)
 	}
@@ -162,10 +162,15 @@ func (r Restore) restoreAt(
 	return result.Message(), nil
 }
 
+// choice of a snapshot. The ID begins with the UID of the Chroma, whose own backups come first, as they do for the plugin.
+func (r Restore) choice(snapshot string) catalog.Choice {
+	choice := choiceOf(r.Of, snapshot, r.Before)
+	choice.Owner, _, _ = strings.Cut(r.ID, "/")
+	return choice
+}
+
 func choiceOf(of, snapshot string, before *time.Time) catalog.Choice {
-	// The ID of a restore begins with the UID of its Chroma, whose own backups come first, as they do for the plugin.
-	owner, _, _ := strings.Cut(os.Getenv(arguments.VariableRestoreID), "/")
-	choice := catalog.Choice{Of: of, Snapshot: snapshot, Owner: owner}
+	choice := catalog.Choice{Of: of, Snapshot: snapshot}
 	if before != nil {
 		choice.Before = *before
 	}

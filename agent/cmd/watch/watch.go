@@ -171,8 +171,7 @@ func (s *sidecar) serveClients(
 	ctx context.Context, out io.Writer, room *keeper.RoomMaker, clients *sync.WaitGroup,
 ) error {
 	if _, port, _ := net.SplitHostPort(s.Proxy); port == s.server.Port() {
-		return errors.New("the server has the port of the proxy, so an older function has created this Pod: " +
-			"upgrade the function, and restart the server")
+		return errors.New("--server and --proxy have the same port, so the proxy would send each request to itself")
 	}
 	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", s.Proxy)
 	if err != nil {

@@ -7,8 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-
-	"k8s.io/apimachinery/pkg/util/uuid"
+	"uuid"
 
 	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
@@ -23,7 +22,7 @@ func HasRemains(folder string) bool {
 // KeepRemains moves the indexes, the journals and the database into a new folder lost-*. Unlike after KeepIndexes, the
 // indexes never return: a restored database has their IDs, but not their writes.
 func KeepRemains(folder string) error {
-	aside := filepath.Join(folder, ofLostDatabase+string(uuid.NewUUID()))
+	aside := filepath.Join(folder, ofLostDatabase+uuid.New().String())
 	if err := os.Mkdir(aside, 0o770); err != nil { //nolint:gosec // The next Pod can be another user of the group.
 		return fmt.Errorf("cannot keep the files of a lost database: %w", err)
 	}

@@ -1,8 +1,6 @@
 package backup
 
 import (
-	"encoding/json"
-
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
@@ -61,14 +59,10 @@ func (b Backups) export(job workload.AgentJob, server Server) {
 		Postgres: api.ReachPostgres(job),
 		Folder:   workload.JobFolder, UID: string(b.UID), Namespace: b.Namespace, Name: b.Name,
 		Product: string(server.Product), Image: server.Image, Keep: b.keep(),
-		Restored: b.restored(server).argument(), SkipReadBack: b.Spec.SkipReadBack,
+		Restored: b.restored(server).argument(), SkipReadBack: b.Spec.SkipReadBack, ValdRestarts: api.ValdRestarts,
 	}
 	if b.Kind == Vald {
 		command.Name = arguments.ValdBackupName(b.Name)
-	}
-	if len(api.ValdRestarts) > 0 {
-		text, _ := json.Marshal(api.ValdRestarts) //nolint:errchkjson // It has only numbers and the times of Pods.
-		job.Container.WithEnv(applycorev1.EnvVar().WithName(arguments.VariableValdRestarts).WithValue(string(text)))
 	}
 	job.Container.WithArgs(arguments.Write(&command)...)
 }

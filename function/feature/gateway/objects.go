@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 	"unicode"
@@ -120,7 +121,9 @@ func (d Deployment) Template() *applycorev1.PodTemplateSpecApplyConfiguration {
 		Server: server, HoldTimeout: &hold, Distributed: d.Distributed,
 		Tokens: folders.Tokens, LimitedTokens: folders.LimitedTokens, Certificate: folders.Certificate,
 	})...)
-	workload.LimitBacklog(container, d.Backlog)
+	if d.Backlog > 0 {
+		container.WithEnv(applycorev1.EnvVar().WithName(arguments.VariableBacklog).WithValue(strconv.Itoa(d.Backlog)))
+	}
 	if config := d.Server.Config; config != nil && len(config.CORSAllowOrigins) > 0 {
 		container.WithEnv(originsVariable(config.CORSAllowOrigins))
 	}

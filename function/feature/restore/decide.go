@@ -220,7 +220,7 @@ func failureOf(pod corev1.Pod) (exit.Code, string) {
 	case end.Reason == string(finding.OOMKilled):
 		return exit.Error, "Its Pod reached its memory limit. Raise spec.backup.resources.limits.memory."
 	case end.ExitCode == arguments.CodeOfParser:
-		return exit.Error, "The agent is older than the function. Correct agent.image in the installation's settings."
+		return exit.Error, "The agent has another version than the function. Correct agent.image in the installation's settings."
 	default:
 		return exit.Code(end.ExitCode), cmp.Or(end.Message, fmt.Sprintf("The agent ended with exit code %d.", end.ExitCode))
 	}

@@ -76,8 +76,7 @@ func (r Restore) template(target Target) *applycorev1.PodTemplateSpecApplyConfig
 			url = access.URL("http://"+host, api.Access)
 		}
 		command.Chroma, command.Vald = backup.ReachChroma(job.Pod, job.Container, "", url, api.Access), api.Vald
-		workload.LimitBacklog(job.Container, api.Backlog)
-		workload.TellCompactorMemory(job.Container, api.CompactorMemory)
+		command.Compactors = arguments.Compactors{Backlog: api.Backlog, Memory: api.CompactorMemory}
 		if command.Created != nil {
 			command.Postgres = api.ReachPostgres(job)
 		}

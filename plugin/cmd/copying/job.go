@@ -124,8 +124,7 @@ func (o *options) chromaJob(ctx context.Context, t *job.Transfer, command *argum
 	}
 	command.Source, command.Target = o.source.mount(t), o.target.mount(t)
 	if v := o.target.view; v != nil {
-		workload.LimitBacklog(t.Container, distributed.Backlog(v.Chroma.Spec))
-		workload.TellCompactorMemory(t.Container, distributed.CompactorMemory(v.Chroma.Spec))
+		command.Compactors = arguments.Compactors{Backlog: distributed.Backlog(v.Chroma.Spec), Memory: distributed.CompactorMemory(v.Chroma.Spec)}
 	}
 	t.WarnOfPolicies(ctx, o.Cluster, o.Streams.ErrOut, command.Source.Server, command.Target.Server)
 	return nil

@@ -97,24 +97,22 @@ func TestDistributedRestoreLimitsBacklog(t *testing.T) {
 	skip.Below(t, level.Merge)
 	w := emptyWorld(t, distributed, withAgent)
 	w.useRepository(&repository{latest: "aaaa", lacksData: true, isNew: true})
-	var got string
+	var got int
 	w.Watch(func(change store.Change) {
 		pod := w.Get(change.Key.GVK, namespace, change.Key.Name)
 		if change.Key.GVK.Kind != "Pod" || pod == nil || pod.GetName() != w.restore("pod") {
 			return
 		}
-		for _, variable := range reconcile.Convert[corev1.Pod](pod.Object).Spec.Containers[0].Env {
-			if variable.Name == arguments.VariableBacklog {
-				got = variable.Value
-			}
-		}
+		told, err := arguments.Parse[arguments.Import](reconcile.Convert[corev1.Pod](pod.Object).Spec.Containers[0].Args)
+		w.must(err)
+		got = max(got, told.Compactors.Backlog)
 	})
 	w.file = w.file.With("spec", w.parse(distributed.spec+"\nbackup: "+onCreate)).
 		With("spec.distributed.profile", "Production")
 	w.send()
 	w.wait()
 	w.expect(finding.DataRestored, "True Restored")
-	if diff := cmp.Diff("16777216", got); diff != "" {
+	if diff := cmp.Diff(16<<20, got); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
 	}
 }

@@ -1,7 +1,6 @@
 package backups_test
 
 import (
-	"encoding/json"
 	"strings"
 	"testing"
 	"time"
@@ -127,14 +126,10 @@ func TestValdBackupLearnsOfRestarts(t *testing.T) {
 	expect := func(when string, want map[string]int64) {
 		t.Helper()
 		w.wait()
-		var restarts map[string]arguments.ValdRestart
-		for _, variable := range w.pod().Spec.Containers[0].Env {
-			if variable.Name == arguments.VariableValdRestarts {
-				w.must(json.Unmarshal([]byte(variable.Value), &restarts))
-			}
-		}
+		told, err := arguments.Parse[arguments.Export](w.pod().Spec.Containers[0].Args)
+		w.must(err)
 		got := map[string]int64{}
-		for agent, restart := range restarts {
+		for agent, restart := range told.ValdRestarts {
 			got[agent] = restart.Restored
 		}
 		if diff := cmp.Diff(want, got, cmpopts.EquateEmpty()); diff != "" {

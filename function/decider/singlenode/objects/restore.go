@@ -38,7 +38,8 @@ func WithRestore(
 ) *applycorev1.PodApplyConfiguration {
 	prepare, source := pod.Spec.InitContainers[0], work.Source
 	command := arguments.Restore{Folder: DataPath, Of: source.Of, Snapshot: source.Snapshot, Origin: work.Origin}
-	command.OnCreate = work.ID == chroma.RestoreOnCreate && work.Origin == "" // An older agent would start empty.
+	command.OnCreate = work.ID == chroma.RestoreOnCreate && work.Origin == "" // With an origin, a missing backup leads to the source.
+	command.ID = string(owner) + "/" + work.ID
 	if work.PodID != "" {
 		pod.WithAnnotations(map[string]string{chroma.AnnotationRestoreID: work.PodID})
 	}
@@ -56,7 +57,6 @@ func WithRestore(
 		WithImage(*prepare.Image).
 		WithCommand(prepare.Command...).
 		WithArgs(arguments.Write(&command)...).
-		WithEnv(applycorev1.EnvVar().WithName(arguments.VariableRestoreID).WithValue(string(owner) + "/" + work.ID)).
 		WithSecurityContext(prepare.SecurityContext)
 	restore.Resources, restore.VolumeMounts = prepare.Resources, slices.Clone(prepare.VolumeMounts)
 	pod.Spec.InitContainers = slices.Insert(

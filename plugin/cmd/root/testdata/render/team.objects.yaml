@@ -659,11 +659,10 @@ spec:
     - --of=default/team
     - --snapshot=latest
     - --on-create
+    - --id=2e2ac0ea-0000-4000-8000-00000000000a/on-create
     command:
     - /agent
     env:
-    - name: CHROMA_RESTORE_ID
-      value: 2e2ac0ea-0000-4000-8000-00000000000a/on-create
     - name: CHROMA_NEEDS_DATA
       valueFrom:
         fieldRef:
