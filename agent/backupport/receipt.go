@@ -7,7 +7,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/receipt"
 )
 
-// A Question comes with the request for a copy. An older agent ignores it.
+// A Question comes with the request for a copy. The answer can lack a receipt.
 type Question struct {
 	// Newest is the receipt of the last complete backup, and GivenUp that of a backup whose loss a user confirms.
 	Newest, GivenUp receipt.Receipt

@@ -57,7 +57,7 @@ type header struct {
 type counts struct {
 	Collections int `json:"collections"`
 	Records     int `json:"records"`
-	// Receipt comes with the counts, because older agents know no further frame.
+	// Receipt comes with the counts, because a further frame would need a new version of the format.
 	Receipt receipt.Receipt `json:"receipt,omitzero"`
 }
 

@@ -51,7 +51,7 @@ func AddToState(folder, key string, value any) (err error) {
 	if err != nil {
 		return err
 	}
-	// In the copy of an older agent, only the time of this file says when the copy began.
+	// copiedAt needs the time of this file.
 	return errors.Join(os.WriteFile(path, text, 0o600), os.Chtimes(path, info.ModTime(), info.ModTime()))
 }
 

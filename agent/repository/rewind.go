@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
-	"time"
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/log"
@@ -93,14 +92,6 @@ func (r Repository) rewind(
 	searching.Wait()
 	result.Rewound, result.Lacking = rewound, lacking(saved, rewound)
 	return result, ctx.Err()
-}
-
-// copiedAt returns a time before which the copy of an older agent has all writes. Its small file arrives first.
-func copiedAt(arrived, snapshot time.Time) time.Time {
-	if snapshot.Before(arrived) {
-		arrived = snapshot
-	}
-	return arrived.Add(-coverage.Margin)
 }
 
 // lacking are the saved collections that the rewound snapshot did not have.

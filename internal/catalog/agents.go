@@ -22,7 +22,7 @@ func lostAgent(before, b Backup) (string, LossState) {
 	if b.LostAgent != "" {
 		return b.LostAgent, LossOpen
 	}
-	// The numbers count only if no sample was compared: an earlier release took none, or the listing was incomplete.
+	// The numbers count only if no sample was compared: for example, the listing was incomplete.
 	if len(before.Samples) > 0 && len(b.Samples) > 0 && (b.ID == "" || len(b.recordedLosses) > 0) {
 		return "", LossOpen
 	}

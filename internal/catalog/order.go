@@ -34,7 +34,7 @@ type place struct {
 	after, order time.Time
 	// follows has the predecessor first, then other chains that could still get steps, then unreadable snapshots.
 	follows []link
-	// byClock says that an older agent or a user has saved the snapshot, without a place.
+	// byClock says that the snapshot has no place, like one that a user has saved with restic.
 	byClock bool
 }
 

@@ -30,7 +30,7 @@ type Snapshot struct {
 }
 
 // A series of snapshots has its own end of the host, and its own tag for the UID. No name of a Chroma has a colon, so
-// plain restic and older agents take only complete full backups for the latest one.
+// plain restic takes only complete full backups for the latest one.
 type series string
 
 const (
@@ -166,8 +166,7 @@ func (s Snapshot) backup() Backup {
 		branch: s.branch(), isDeclared: slices.Contains(s.Tags, tagDeclared),
 		origin: arguments.ParseOrigin(s.text(tagOrigin)), before: parseSizes(s.values(tagBefore)),
 	}
-	// Earlier releases wrote only the first two tags.
-	b.isMeantEmpty = b.Records == 0 && (b.isDeclared || b.confirmed != "" || slices.Contains(s.Tags, tagMeantEmpty))
+	b.isMeantEmpty = b.Records == 0 && (slices.Contains(s.Tags, tagMeantEmpty) || b.impliesMeantEmpty())
 	b.Time = cmp.Or(b.Copied, s.Time)
 	b.place = s.place(b.Time)
 	if in == seriesIncomplete && b.isComplete() {

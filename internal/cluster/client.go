@@ -29,8 +29,8 @@ import (
 const (
 	// Manager is the field manager of the plugin's changes. Flux would remove those of a name that begins with kubectl.
 	Manager = "chroma-plugin"
-	// ManifestManager is the field manager of whole objects, and of all that earlier releases wrote. Flux and Helm take
-	// its fields over if the object moves to them.
+	// ManifestManager is the field manager of whole objects. Flux and Helm take its fields
+	// over if the object moves to them.
 	ManifestManager = "kubectl-chroma"
 	// timeout is the default time limit of one request.
 	timeout = 5 * time.Second

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Margin before the arrival of a copy from an older agent, which does not say when its copy began. That agent gives up a copy that stalls for
+// Margin before the arrival of a copy that does not say when it began. The agent that sends it gives up a copy that stalls for
 // this long. The clocks of two nodes differ by much less.
 const Margin = time.Minute
 

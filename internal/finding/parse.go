@@ -1,7 +1,7 @@
 package finding
 
-// This is the only file that reads text of the project. Conditions in a cluster have only a reason and a message, and
-// released agents report some facts only in words. Everywhere else, use the values that a text was printed from.
+// This is the only file that reads text of the project. Conditions in a cluster have only a reason and a message.
+// Everywhere else, use the values that a text was printed from.
 
 import (
 	"regexp"
@@ -48,18 +48,14 @@ func Names(message, kind, name string) bool {
 // Quotes says whether a text has the message of another condition, as its detail.
 func Quotes(text, message string) bool { return strings.Contains(text, message) }
 
-// A Phrase tells a fact for which a released agent or function has no field. Never reword one. Released functions
-// and plugins look for the first three too, so the agent still writes them.
+// A Phrase tells a fact for which a stored message has no field. Never reword one.
 type Phrase string
 
-// Phrases, with the fields that have replaced them.
+// Phrases in the messages of conditions and of restores.
 const (
-	SaysDamage         Phrase = "SQLite finds damage in chroma.sqlite3"            // BackupFailure.Damaged
-	SaysSuspectVectors Phrase = "The agent took vectors from a damaged index"      // VolumeStatus.SuspectVectors
-	SaysNotLatest      Phrase = "A restore of latest would stop and ask for an ID" // BackupStatus.NotLatest
-	SaysRestored       Phrase = "Restored "
-	AdvisesCommand     Phrase = "kubectl "
-	AdvisesStatus      Phrase = "kubectl chroma status "
+	SaysRestored   Phrase = "Restored "
+	AdvisesCommand Phrase = "kubectl "
+	AdvisesStatus  Phrase = "kubectl chroma status "
 )
 
 // In says whether a message has the phrase.

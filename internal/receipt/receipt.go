@@ -12,8 +12,7 @@ import (
 	"strings"
 )
 
-// A Receipt is that of a backup, or the last one of a volume. The zero value is from an earlier release, and proves
-// nothing.
+// A Receipt is that of a backup, or the last one of a volume. The zero value proves nothing.
 type Receipt struct {
 	// Volume is random. A restore begins another one, but a snapshot or a clone of the disk keeps it.
 	Volume string

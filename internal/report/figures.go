@@ -3,8 +3,6 @@ package report
 import (
 	"encoding/json"
 	"fmt"
-
-	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
 
 // MarshalJSON leaves out the figures that the agent could not read. A zero would be false.
@@ -27,10 +25,4 @@ func (v Volume) MarshalJSON() ([]byte, error) {
 		return nil, fmt.Errorf("cannot encode the volume: %w", err)
 	}
 	return text, nil
-}
-
-// LacksFigures says whether the agent could not read the figures of the database. An older agent answers with zeros then.
-func (v Volume) LacksFigures() bool {
-	unchecked := v.Prepared != nil && v.Prepared.State == chroma.VolumeNotChecked
-	return v.ContentUnknown || unchecked && v.Settings == nil && v.Collections == 0 && v.LogSize == 0 && !v.LogKept
 }

@@ -71,7 +71,7 @@ func Log(out io.Writer) func(Progress) {
 	}
 }
 
-// LastProgress in a log. Nil: the log has none, like that of an older agent.
+// LastProgress in a log. Nil: the log has none.
 func LastProgress(log string) *Progress {
 	for _, line := range slices.Backward(strings.Split(log, "\n")) {
 		if progress := (&Progress{}); json.Unmarshal([]byte(line), progress) == nil && progress.Step != "" {

@@ -7,7 +7,7 @@ import (
 )
 
 // A Restore is the termination message of import --plan, as JSON. The command restore reports one too, unless it has
-// restored files: earlier releases show that message to users, so it stays a text.
+// restored files: that message is a text, which status.restored stores.
 type Restore struct {
 	Found Found `json:"found"`
 	// Snapshot is the whole ID of the backup with FoundRecords.

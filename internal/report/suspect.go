@@ -11,11 +11,6 @@ import (
 const MessageSuspectVectors = "The agent took vectors from a damaged index, because the log lacked them. " +
 	"Some of them can be old or torn."
 
-// HasSuspectVectors says whether a status has that warning.
-func HasSuspectVectors(status chroma.VolumeStatus) bool {
-	return status.SuspectVectors || finding.SaysSuspectVectors.In(status.Message)
-}
-
 // WithSuspectVectors adds the warning if it applies. It comes first, because a long message loses its end.
 func WithSuspectVectors(status chroma.VolumeStatus, suspect bool) chroma.VolumeStatus {
 	status.SuspectVectors = status.SuspectVectors || suspect

@@ -98,7 +98,7 @@ type ImageFault struct {
 	OOM      bool
 	// OnlySideContainers says that only containers beside the first one of a Pod misbehave, and no init containers.
 	OnlySideContainers bool
-	// NoProxy runs, but does not listen for clients, like an agent of an earlier release.
+	// NoProxy runs, but does not listen for clients, like an agent.image without the proxy.
 	NoProxy bool
 	// NeverReady runs, and fails its readiness probe.
 	NeverReady bool

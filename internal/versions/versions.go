@@ -18,7 +18,7 @@ type Record struct {
 	// Allowed versions since then, the latest one last. They have not opened the data while the number of Starts is the same.
 	Allowed []compatibility.Version `json:"allowed,omitempty"`
 	// Unready versions were new to the data, and their servers have not answered yet. A server counts its start before
-	// it migrates. Records of earlier releases have none.
+	// it migrates.
 	Unready []compatibility.Version `json:"unready,omitempty"`
 	// Starts of a server on the data, from its table acquire_write.
 	Starts int `json:"starts"`

@@ -17,7 +17,7 @@ func Shared(object *unstructured.Unstructured) bool {
 // CreateMissing applies a shared object unless it exists. apply must not force: a conflict also shows that the object exists.
 func CreateMissing(ctx context.Context, client *cluster.Client, object *unstructured.Unstructured, apply func() error) (existed bool, err error) {
 	_, err = client.Get(ctx, object.GroupVersionKind(), object.GetNamespace(), object.GetName())
-	// Earlier releases needed no permission to read it.
+	// A user who may apply the object need not have the permission to read it.
 	if !apierrors.IsNotFound(err) && !apierrors.IsForbidden(err) {
 		return err == nil, err
 	}

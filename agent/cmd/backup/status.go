@@ -10,8 +10,7 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
 
-// errIncomplete fails the Job, because scripts and older plugins take a finished Job for a backup that restores
-// everything.
+// errIncomplete fails the Job, because scripts take a finished Job for a backup that restores everything.
 var errIncomplete = errors.New("the backup was saved, but it is incomplete")
 
 func reportBackup(log termination.Log, out io.Writer, status *v1alpha1.BackupStatus, err error) error {

@@ -53,7 +53,7 @@ type Budget struct {
 	Starts int64
 }
 
-// Read the budget. A brake that has lost a part, or is from an earlier release, counts as none.
+// Read the budget. A brake that lacks a part counts as none.
 func Read(ctx context.Context, db sqlite.Reader) (found Budget, err error) {
 	if complete, err := isComplete(ctx, db); err != nil || !complete {
 		return Budget{}, err

@@ -11,7 +11,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 )
 
-// table has the budget. Its columns are those of all earlier releases, so only the triggers ever need replacing.
+// table has the budget. Its columns never change, so only the triggers ever need replacing.
 const (
 	table       = "function_chroma_budget"
 	createTable = `CREATE TABLE IF NOT EXISTS ` + table + ` (id INTEGER PRIMARY KEY,
@@ -93,7 +93,7 @@ END`, table),
 	return statements
 }
 
-// isComplete says whether the database has all parts of the brake. The brake of an earlier release lacks some.
+// isComplete says whether the database has all parts of the brake.
 func isComplete(ctx context.Context, db sqlite.Reader) (bool, error) {
 	parts, found := triggers("", false), 0
 	err := db.Each(ctx, func(row sqlite.Scanner) error {

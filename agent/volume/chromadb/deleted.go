@@ -59,7 +59,7 @@ func deletedTriggers(hasSchema bool) map[string]string {
 	UPDATE function_chroma_deleted SET database_name = old.name, tenant = old.tenant_id WHERE database_id = old.id; END`,
 		"function_chroma_deleted_edited": `AFTER INSERT ON function_chroma_edits BEGIN
 	UPDATE function_chroma_deleted SET whole = 0 WHERE id = substr(new.topic, -36); END`,
-		// The erasure of an older agent moves the start of the history too.
+		// An erasure moves the start of the history too.
 		"function_chroma_deleted_expired": `AFTER UPDATE ON function_chroma_history BEGIN
 	UPDATE function_chroma_deleted SET whole = 0, name = NULL, config_json_str = NULL, schema_str = NULL, database_id = NULL, database_name = NULL,
 		tenant = NULL WHERE deleted <= new.since AND name IS NOT NULL;

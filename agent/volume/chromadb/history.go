@@ -8,12 +8,12 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 )
 
-// HistorySchema is what the agent adds to Chroma's database. Chroma and older agents ignore it.
+// HistorySchema is what the agent adds to Chroma's database. Chroma ignores it.
 //
 // The table function_chroma_history has the first second that the log can restore. It counts only while the state vouches for the history. The table
 // function_chroma_collections has when a collection was created (0: unknown), which Chroma does not store, and the last entry of its log
 // that was merged. There is no such number for the whole log, because Chroma uses the numbers of a deleted collection again. The table
-// function_chroma_erasures has the finished requests to compact, because an older agent drops them from the state.
+// function_chroma_erasures has the finished requests to compact, because the state file can lose them.
 const HistorySchema = `
 CREATE TABLE IF NOT EXISTS function_chroma_history (id INTEGER PRIMARY KEY CHECK (id = 1), since INTEGER NOT NULL);
 CREATE TABLE IF NOT EXISTS function_chroma_collections (id TEXT PRIMARY KEY, created INTEGER NOT NULL DEFAULT 0, merged INTEGER NOT NULL DEFAULT 0);

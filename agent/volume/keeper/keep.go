@@ -124,7 +124,7 @@ func releaseLog(ctx context.Context, db *sqlite.Running, s *state.State, certain
 }
 
 // followDisk keeps the log, and says whether the state has changed. Only a server that already deletes its log may
-// go on with that while space is scarce: an earlier release has left such volumes.
+// go on with that while space is scarce.
 func followDisk(ctx context.Context, db *sqlite.Running, next *state.State) (changed bool, err error) {
 	disk, err := sqlite.Space(ctx, db)
 	if err != nil {

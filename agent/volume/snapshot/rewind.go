@@ -16,7 +16,7 @@ import (
 type Moment struct {
 	// At the end of this second.
 	At time.Time
-	// Copied is a time before which the copy certainly has all writes. It counts only for copies of older agents, which do
+	// Copied is a time before which the copy certainly has all writes. It counts only for a copy that does
 	// not store this time. Zero: the copy ends with its last write.
 	Copied time.Time
 	// Progress can be nil.

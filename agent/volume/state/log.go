@@ -63,29 +63,3 @@ func (l Log) After(events ...Event) Log {
 	}
 	return l
 }
-
-// storedLog is a Log as all releases read and write it. The first one knows only logComplete. It does not keep the other fields true, and
-// drops them.
-type storedLog struct {
-	Complete  bool `json:"logComplete"`
-	Whole     bool `json:"wholeLog,omitempty"`
-	Shortened bool `json:"historyShortened,omitempty"`
-}
-
-func (l Log) stored() storedLog {
-	return storedLog{Complete: l.HasVectors(), Whole: l.HasHistory(), Shortened: l == LogShortened}
-}
-
-func (s storedLog) log() Log {
-	switch {
-	case s.Complete && s.Whole && s.Shortened:
-		return LogShortened
-	case s.Complete && s.Whole:
-		return LogRecords
-	case s.Complete:
-		return LogVectors
-	case s.Whole:
-		return LogCopied
-	}
-	return LogGaps
-}

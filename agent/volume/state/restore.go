@@ -40,13 +40,12 @@ func ReadRestore(folder string) (r Restore, err error) {
 	return r, nil
 }
 
-// Write replaces the file. The text is the target of a symbolic link if the file system allows that: after an erasure,
-// older agents warn that each unknown regular file can have deleted data.
+// Write replaces the file.
 func (r Restore) Write(folder string) error {
 	path := filepath.Join(folder, RestoreFile)
 	text, err := json.Marshal(r)
-	if err = errors.Join(err, os.RemoveAll(path+".new")); err == nil && os.Symlink(string(text), path+".new") != nil {
-		err = os.WriteFile(path+".new", text, 0o600)
+	if err = errors.Join(err, os.RemoveAll(path+".new")); err == nil {
+		err = writeAsLink(path+".new", text)
 	}
 	if err = errors.Join(err, filesystem.Sync(folder)); err == nil {
 		err = errors.Join(os.Rename(path+".new", path), filesystem.Sync(folder))

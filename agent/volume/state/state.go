@@ -75,7 +75,7 @@ type Start struct {
 	Host Host `json:"host"`
 	// KeepLog says that the server should keep the log, if the format of the data is known.
 	KeepLog bool `json:"keepLog"`
-	// Tuning that the agent beside the server maintains. Empty: an earlier release has prepared the volume.
+	// Tuning that the agent beside the server maintains. Empty: it leaves the database unchanged.
 	Tuning v1alpha1.Tuning `json:"tuning,omitempty"`
 	// FirstStart is the number of the server's first start in this Pod. 0: unknown.
 	FirstStart int `json:"firstStart,omitempty"`
@@ -147,12 +147,6 @@ func (s State) protected() bool {
 // MayAddTables says whether the agent beside the server may add its tables and triggers: it has prepared the start, and found no damage.
 func (s State) MayAddTables() bool {
 	return !s.Record.Running().IsZero() && s.Prepared != nil && !s.IsDamaged()
-}
-
-// StillOnlyInLog is OnlyInLog, unless an earlier release has set it only because it did not know the version of the server.
-func (s State) StillOnlyInLog() bool {
-	unknownVersion := s.Prepared != nil && s.Prepared.State == v1alpha1.VolumeNotChecked && !s.KeepLog && s.Unprotected == ""
-	return s.OnlyInLog && !unknownVersion
 }
 
 // IndexesChecked says whether the agent could check the indexes before this Pod's first server.

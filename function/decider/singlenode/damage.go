@@ -15,8 +15,8 @@ func DamageFinding(of *chroma.Chroma, latest *chroma.BackupStatus, detail string
 }
 
 // gaveDamagedCopy says whether the last backup has failed on a damaged copy from this Pod, which can be nil. That
-// proves nothing about the server. But it is the only sign if the agent is older, or reports only at its start.
+// proves nothing about the server. But it is the only sign if the agent does not check the database, or reports only at its start.
 func (p *serverPod) gaveDamagedCopy(failure *chroma.BackupFailure) bool {
 	isOfPod := p != nil && failure != nil && !failure.Time.Before(&p.CreationTimestamp)
-	return isOfPod && (failure.Damaged || finding.SaysDamage.In(failure.Message))
+	return isOfPod && isDamage(*failure)
 }

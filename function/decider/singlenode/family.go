@@ -17,8 +17,7 @@ func (w world) family() corev1.IPFamily {
 }
 
 // listensOnWrongFamily says whether the Pod can never become ready: the kubelet probes its IPv6 address, and its server
-// listens on IPv4. An earlier release created such a Pod, or the Service did not exist yet. The proxy listens on
-// both.
+// listens on IPv4. That happens if the Service did not exist when the Pod was created. The proxy listens on both.
 func (w world) listensOnWrongFamily() bool {
 	return w.family() == corev1.IPv6Protocol && netutils.IsIPv6String(w.pod.Status.PodIP) &&
 		!objects.HasProxy(w.pod.Pod) && !w.pod.isReady() &&

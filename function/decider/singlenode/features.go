@@ -101,7 +101,7 @@ func (a assessment) serverForContinuous(d decision) continuous.Server {
 	return server
 }
 
-// targetOfRestore has the function's own agent: that of a running Pod can be too old.
+// targetOfRestore has the function's own agent: that of a running Pod can have another version.
 func (a assessment) targetOfRestore(d decision) restore.Target {
 	server := backup.Server{
 		Spec: workload.NodesOf(*a.blueprint.spec), API: &backup.API{Chroma: a.endpoint(), Access: a.servedAccess()},

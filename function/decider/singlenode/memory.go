@@ -138,14 +138,6 @@ func decodeMemory(status chroma.ChromaStatus) memory {
 	return m
 }
 
-// walIn a status. One of an earlier release has only the report of an agent that never left WAL mode.
-func walIn(status chroma.ChromaStatus) chroma.WALAtStop {
-	if status.WALAtStop == "" && status.Volume != nil && !status.Volume.WithoutWAL {
-		return chroma.WALStays
-	}
-	return status.WALAtStop
-}
-
 // encode returns the status with all fields, because Crossplane removes a field that the response leaves out.
 func (m memory) encode() *chroma.ChromaStatus {
 	status := m.unchangedStatus(m.record)
@@ -199,7 +191,7 @@ func decodeReadySpec(text string) readySpec {
 	}
 	spec := &chroma.ChromaSpec{}
 	if json.Unmarshal([]byte(text), spec) != nil {
-		return readySpec{text: text} // The first release wrote a summary.
+		return readySpec{text: text}
 	}
 	return readySpec{spec: spec, text: text}
 }

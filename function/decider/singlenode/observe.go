@@ -113,7 +113,7 @@ func observe(request reconcile.Request) (world, error) {
 	if err := w.readServer(); err != nil {
 		return world{}, err
 	}
-	w.convertEarlierReleases()
+	w.convertStored()
 	return w, w.readFeatures()
 }
 

@@ -39,7 +39,7 @@ const (
 	proxyKeptWaiting
 	// proxyNeverServed is in a back-off, and no request has passed it.
 	proxyNeverServed
-	// proxyNotListening runs without opening its port, like an agent of an earlier release.
+	// proxyNotListening runs without opening its port, for example because agent.image has another version.
 	proxyNotListening
 )
 

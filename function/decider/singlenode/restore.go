@@ -37,7 +37,7 @@ func (w world) withRestore() world {
 	v := w.currentVolume()
 	hasData := v.HasData()
 	seen := restore.Volume{
-		UID: v.UID, Renewed: v.Renewed, Inherited: hasData && !v.CreatedForOwner(), EarlierResult: w.memory.restored,
+		UID: v.UID, Renewed: v.Renewed, Inherited: hasData && !v.CreatedForOwner(), StoredResult: w.memory.restored,
 		Usable: v.State == pvc.Usable, Emptied: v.State == pvc.Usable && !v.Renewed && w.pod.isStoppedByLoss(),
 	}
 	progress, result := w.pod.restoreProgress(w.Now)
@@ -51,7 +51,7 @@ func (w world) withRestore() world {
 	}
 	switch hasSource := w.restore.Source != nil; {
 	case hasSource && w.memory.conditions[finding.DataRestored].Status == metav1.ConditionFalse:
-		subject.Origin = restore.Created // An older definition keeps only the condition.
+		subject.Origin = restore.Created // A definition without status.restore keeps only the condition.
 	case w.memory.wasReady(), hasData && !seen.Inherited, !hasSource && w.pod != nil && w.pod.runs():
 	default:
 		subject.Origin = restore.Created

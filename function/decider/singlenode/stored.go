@@ -16,9 +16,9 @@ import (
 )
 
 // This file converts what earlier releases have left, so that no decision knows about releases.
-// Package pvc does the same for the Objects that write the PVC.
+// The packages pvc and objects do the same for the PVC and the Pod.
 
-func (w *world) convertEarlierReleases() {
+func (w *world) convertStored() {
 	w.writers = w.readWriters()
 	if stored := w.memory.volume; stored != nil && stored.State == chroma.VolumeEmpty {
 		keepsLog := ptr.Deref(ptr.Deref(w.chroma.Spec.Storage, chroma.Storage{}).KeepLog, true)
@@ -66,4 +66,17 @@ func unlessUnprotected(status *chroma.VolumeStatus, version compatibility.Versio
 		)
 	}
 	return new(report.UnlessAtRisk(*status, report.UnknownFormat(version), older, report.UnkeptLog(keepsLog)))
+}
+
+// walIn a status. One of an earlier release has only the report of an agent that never left WAL mode.
+func walIn(status chroma.ChromaStatus) chroma.WALAtStop {
+	if status.WALAtStop == "" && status.Volume != nil && !status.Volume.WithoutWAL {
+		return chroma.WALStays
+	}
+	return status.WALAtStop
+}
+
+// isDamage says whether a backup has failed on a damaged copy. An older agent says so only in words.
+func isDamage(failure chroma.BackupFailure) bool {
+	return failure.Damaged || finding.SaysDamage.In(failure.Message)
 }

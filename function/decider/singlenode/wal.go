@@ -48,7 +48,7 @@ func (w world) startsAsUsual() bool {
 	proxy := cmp.Or(p.proxy(), &corev1.ContainerStatus{})
 	isLeaving := p.DeletionTimestamp != nil || protocol.Ended(p.Pod)
 	hasFailed := cmp.Or(p.agentFailure(w.filling, w.Now), p.proxyFailure(w.Now)) != "" || !findingOf(*proxy).None()
-	return !objects.HasEarlierAgent(p.Pod) && !ptr.Deref(proxy.Started, false) && !isLeaving && !hasFailed
+	return !objects.HasUnguardedAgent(p.Pod) && !ptr.Deref(proxy.Started, false) && !isLeaving && !hasFailed
 }
 
 // walAtStop returns what the Pod does to WAL mode, given what was known before.
@@ -61,9 +61,9 @@ func (p *serverPod) walAtStop(known chroma.WALAtStop, now time.Time) chroma.WALA
 		return cmp.Or(known, chroma.WALEnds)
 	case prepare.State.Running == nil && protocol.Terminated(*prepare) == nil:
 		return known
-	case objects.HasEarlierAgent(p.Pod):
+	case objects.HasUnguardedAgent(p.Pod):
 		return chroma.WALStays
-	case end != nil && end.ExitCode == 0: // An older agent also ends like this, but it has never started the proxy.
+	case end != nil && end.ExitCode == 0: // An image without the proxy also ends like this, and leaves the mode unchanged.
 		return cmp.Or(known, chroma.WALEnds)
 	case watch.State.Running != nil && ptr.Deref(watch.Started, false) && !isOverdue:
 		return chroma.WALEnds

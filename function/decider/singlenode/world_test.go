@@ -58,7 +58,7 @@ func (w *world) reread() {
 	known := *w.chroma
 	known.Status = w.memory.stored
 	w.facts = Facts(&known)
-	w.convertEarlierReleases()
+	w.convertStored()
 	if w.pod != nil {
 		w.pod.repositories = w.settings.Images.Allowed
 		w.pod.readReports()

@@ -26,7 +26,7 @@ func (b Backups) name() string {
 	return chroma.BackupName(b.Name)
 }
 
-// objectLabels are those by which a decider, also of an earlier release, knows the CronJob as its own.
+// objectLabels are those by which a decider knows the CronJob as its own.
 func (b Backups) objectLabels() map[string]string {
 	if b.Kind != Vald {
 		return workload.Labels(b.Name)

@@ -1,9 +1,6 @@
 package continuous
 
 import (
-	"slices"
-	"strings"
-
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
@@ -48,10 +45,8 @@ func (b Backup) Template(server backup.Server, rules admission.Rules) corev1.Pod
 	template := b.Full.Template(server)
 	template.Labels = labels.Merge(template.Labels, b.podLabels())
 	command := b.Full.Command(server)
-	if b.hasPodOfEarlierRelease(template) {
-		command.Restored = ""
-		isOrigin := func(v corev1.EnvVar) bool { return v.Name == arguments.VariableOrigin }
-		template.Spec.Containers[0].Env = slices.DeleteFunc(template.Spec.Containers[0].Env, isOrigin)
+	if b.keepsStoredTemplate(template) {
+		asStored(&template, &command)
 	} else {
 		template.Annotations = withDisposableFolder(template.Annotations)
 	}
@@ -78,18 +73,6 @@ func (b Backup) Template(server backup.Server, rules admission.Rules) corev1.Pod
 }
 
 const annotationDisposable = "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes"
-
-// hasPodOfEarlierRelease says whether the Deployment is from before withDisposableFolder, and keeps its agent. It gets
-// the newer settings with the next agent, because an upgrade of the function restarts no Pod.
-func (b Backup) hasPodOfEarlierRelease(ofJobs corev1.PodTemplateSpec) bool {
-	if b.deployment == nil {
-		return false
-	}
-	observed := b.deployment.Spec.Template
-	hasAgent := func(c corev1.Container) bool { return c.Image == ofJobs.Spec.Containers[0].Image }
-	volumes := strings.Split(observed.Annotations[annotationDisposable], ",")
-	return !slices.Contains(volumes, workload.VolumeTmp) && slices.ContainsFunc(observed.Spec.Containers, hasAgent)
-}
 
 // withDisposableFolder lets the cluster autoscaler remove the Node in spite of the Pod's emptyDir. The Pod of a Job
 // lacks the annotation, so that its backup can end first.

@@ -3,7 +3,6 @@ package continuous
 import (
 	"encoding/json"
 	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -66,10 +65,7 @@ func eventsOf(pod corev1.Pod) (events report.ContinuousEvents, at time.Time) {
 	if ended == nil || json.Unmarshal([]byte(ended.Message), &events) != nil {
 		return report.ContinuousEvents{}, at
 	}
-	// A Pod keeps its agent after an upgrade. That of 7fd5bb64 goes on with a command that deletes all backups of the
-	// other Chroma, which is production in a drill.
-	events.Warning, _, _ = strings.Cut(events.Warning, ". If it was a trial: ")
-	return events, ended.FinishedAt.Time
+	return withoutHarmfulAdvice(events), ended.FinishedAt.Time
 }
 
 // failureOf says why the container with the steps does not run. Empty: it runs or starts.

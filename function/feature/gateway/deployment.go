@@ -51,9 +51,7 @@ func (d decision) planDeployment() deploymentPlan {
 	var running int32
 	if live != nil {
 		running = ptr.Deref(live.Spec.Replicas, 1)
-		// The rule for zones comes with the next image, which replaces the Pods anyway.
-		rules := ptr.Deref(live.Spec.Template.Spec.Affinity, corev1.Affinity{})
-		wanted.ignoresZones = rules.PodAntiAffinity == nil && imageOf(live) == wanted.Agent.Image
+		wanted.ignoresZones = staysWithoutZones(live, wanted.Agent.Image)
 	}
 	// Stopping Pods still count for a quota, so a rollout to larger Pods needs room for all of them.
 	more, grows := wanted.Spec.ReplicasOrDefault()-running, live != nil && wanted.needsMoreThan(live)

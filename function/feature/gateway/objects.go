@@ -61,7 +61,7 @@ type Deployment struct {
 	Distributed bool
 	// Backlog is how many bytes of large records each Pod lets wait for the compactor. Zero: no limit.
 	Backlog int
-	// ignoresZones keeps the template of an earlier release.
+	// ignoresZones leaves out the rule that spreads the Pods over zones.
 	ignoresZones bool
 }
 

@@ -64,7 +64,7 @@ func (r Restore) followSpec(subject Subject) Restore {
 	case subject.Origin == Adopted:
 		return r.release(chroma.RestoreKeptData, "")
 	case r.Kind == backup.SingleNode:
-		return r.enter(chroma.RestoreFilling, subject.Volume.EarlierResult)
+		return r.enter(chroma.RestoreFilling, subject.Volume.StoredResult)
 	case subject.Undeployed:
 		return r.enter(chroma.RestoreChoosing, "")
 	}

@@ -15,7 +15,7 @@ import (
 
 // beginsWithSource says whether a new object restores its source without a look at its own backups.
 func (r Restore) beginsWithSource(v Volume) bool {
-	isRestored := v.EarlierResult != "" || v.PodID == "" && v.Result != "" // The status was lost since.
+	isRestored := v.StoredResult != "" || v.PodID == "" && v.Result != "" // The status was lost since.
 	return r.Source != nil && (!r.restoresOnCreate() || isRestored || r.sourceIsOwnLatest())
 }
 

@@ -22,8 +22,8 @@ type Volume struct {
 	Emptied bool
 	// Inherited says that the PVC has data which this Chroma has not put there.
 	Inherited bool
-	// EarlierResult is status.restored, which is all that an earlier release or its definition keeps.
-	EarlierResult string
+	// StoredResult is status.restored, which a status can have without status.restore.
+	StoredResult string
 
 	// PodID is the Pod's annotation restore-id, and Result the message with which its container restore has succeeded.
 	PodID, Result string
@@ -61,7 +61,7 @@ func (r Restore) Fill(v Volume) *Fill {
 	}}
 	if r.status.ID == chroma.RestoreFromSource && r.Source != nil {
 		fill.Source.Before, fill.Source.At = r.Source.Before, r.Source.At
-		fill.PodID = "" // The Pods of earlier releases have none, and must stay.
+		fill.PodID = "" // The Pod for a source has no ID. With one, a running Pod would no longer match its restore.
 	}
 	if r.defersSource() {
 		fill.Origin = backup.OriginOf(*r.Source).String()

@@ -10,7 +10,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 
 	"github.com/function-chroma/function-chroma/internal/transfer"
 )
@@ -57,10 +56,6 @@ func fileOf(path transfer.Path) string {
 // ErrDamaged says that an archive does not have what its manifest lists.
 var ErrDamaged = errors.New("the backup is damaged")
 
-// releasedWarning is all that the agent of 7fd5bb64 has noted about a suspect collection.
-const releasedWarning = "A search of the source does not show its distance: " +
-	"its vectors do not explain the answer, so its index is probably damaged."
-
 func parseManifest(text []byte) (m manifest, err error) {
 	var head struct {
 		Format  string `json:"format"`
@@ -76,9 +71,7 @@ func parseManifest(text []byte) (m manifest, err error) {
 		return m, fmt.Errorf("%w: %s: %w", ErrDamaged, ManifestFile, err)
 	}
 	for i, one := range m.Collections {
-		if !one.Distributed && slices.Contains(one.Warnings, releasedWarning) {
-			m.Collections[i].Suspect = "its vectors contradict its searches"
-		}
+		m.Collections[i] = converted(one)
 		if !filepath.IsLocal(one.File) {
 			return m, fmt.Errorf("%w: the file of %s is outside of it", ErrDamaged, one.Path)
 		}

@@ -95,8 +95,7 @@ func (f Forks) Read(ctx context.Context, collection transfer.Collection) (transf
 	return reader, nil
 }
 
-// beat shows other backups that a fork is in use. A time in the name cannot replace it: released agents remove a fork
-// whose metadata does not change, and would back up a fork with another kind of name as a user's collection.
+// beat shows other backups that a fork is in use. They remove a fork whose metadata does not change.
 func (f Forks) beat(ctx context.Context, fork transfer.Collection) {
 	for {
 		select {

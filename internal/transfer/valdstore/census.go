@@ -12,7 +12,7 @@ import (
 
 // A Baseline is what is known about the agents before a backup. Its maps are by the names of the Pods, and can be nil.
 type Baseline struct {
-	// Time, Counts and Samples are those of the previous backup of this Vald. Earlier releases took no samples.
+	// Time, Counts and Samples are those of the previous backup of this Vald. It can lack samples.
 	Time    time.Time
 	Counts  map[string]int64
 	Samples map[string]string

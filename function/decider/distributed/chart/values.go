@@ -56,7 +56,7 @@ type Postgres struct {
 	SSLMode  string
 	// Secret has the credentials.
 	Secret string
-	// CASecret has a private authority. Empty: none. The tag keeps the hashes of earlier releases.
+	// CASecret has a private authority. Empty: none. Without omitempty, the hashes of running Pods would change.
 	CASecret string `json:",omitempty"`
 }
 
@@ -68,7 +68,7 @@ type S3 struct {
 	Region   string
 	// Secret has the credentials. Empty: the Pods have a workload identity.
 	Secret string
-	// CASecret has a private authority. Empty: none. The tag keeps the hashes of earlier releases.
+	// CASecret has a private authority. Empty: none. Without omitempty, the hashes of running Pods would change.
 	CASecret string `json:",omitempty"`
 }
 

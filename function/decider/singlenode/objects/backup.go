@@ -63,10 +63,3 @@ func ServesSteps(pod *corev1.Pod) bool {
 		return watch.Continuous
 	})
 }
-
-// LacksLastStep says whether an earlier release has created a Pod that serves steps. It stops without a last one.
-func LacksLastStep(pod *corev1.Pod) bool {
-	return ServesSteps(pod) && !slices.ContainsFunc(pod.Spec.Containers, func(container corev1.Container) bool {
-		return slices.ContainsFunc(container.Env, func(v corev1.EnvVar) bool { return v.Name == report.VariablePodUID })
-	})
-}

@@ -47,22 +47,10 @@ func WithExactSearch(pod *applycorev1.PodApplyConfiguration) *applycorev1.PodApp
 	return withWatch(pod, func(watch *arguments.Watch) { watch.ExactSearch = true })
 }
 
-// HasProxy says whether clients reach the server of a Pod only through the container Watch. Earlier releases gave the
-// proxy only to Pods with spec.access.
+// HasProxy says whether clients reach the server of a Pod only through the container Watch.
 func HasProxy(pod *corev1.Pod) bool {
 	watch, _ := arguments.Parse[arguments.Watch](containerOf(pod, Watch).Args) // This package wrote them.
 	return watch.Server != ""
-}
-
-// HasEarlierAgent says whether an earlier release has added the agent to a Pod. Such an agent does not refuse writes
-// after a fault, and leaves the database in WAL mode.
-func HasEarlierAgent(pod *corev1.Pod) bool {
-	return AgentOf(pod) != nil && containerOf(pod, Watch).StartupProbe == nil
-}
-
-// ReportsOnlyAtStart says whether a Pod has the proxy, but no container that reports a changed status of the volume.
-func ReportsOnlyAtStart(pod *corev1.Pod) bool {
-	return HasProxy(pod) && containerOf(pod, Report).Name == ""
 }
 
 // containerOf returns an empty container if the Pod has none with this name.

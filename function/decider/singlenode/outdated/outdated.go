@@ -12,7 +12,6 @@ import (
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
 	"github.com/function-chroma/function-chroma/function/shared/workload"
 	"github.com/function-chroma/function-chroma/internal/finding"
-	"github.com/function-chroma/function-chroma/internal/image"
 	"github.com/function-chroma/function-chroma/internal/settings"
 )
 
@@ -43,7 +42,7 @@ func (s Server) Decide(in feature.Input, answers map[string]reconcile.Found) fea
 	switch {
 	case s.keepsAgent() && next == "":
 		return feature.Result{}
-	case s.keepsAgent() && (objects.HasEarlierAgent(s.Pod) || differs(s.Pod, next)):
+	case s.keepsAgent() && (objects.HasUnguardedAgent(s.Pod) || differs(s.Pod, next)):
 		found = finding.New(finding.AgentOutdated, nil)
 	case !in.Previous.Exists():
 		return feature.Result{}
@@ -52,16 +51,10 @@ func (s Server) Decide(in feature.Input, answers map[string]reconcile.Found) fea
 	return feature.Result{Conditions: in.Report(finding.RestartPending, pending, found)}
 }
 
-// differs says whether the function has given a Pod another agent than the next one. A Pod of an earlier release lacks
-// the annotation, and a webhook can have changed its repository, or replaced its tag with a digest.
+// differs says whether the function has given a Pod another agent than the next one.
 func differs(pod *corev1.Pod, next string) bool {
 	if sent := pod.Annotations[chroma.AnnotationWantedAgent]; sent != "" {
 		return sent != next
 	}
-	has, _ := image.Parse(objects.AgentOf(pod).Image) // An invalid reference has neither a tag nor a digest.
-	wanted, _ := image.Parse(next)
-	if has.Digest != "" && wanted.Digest != "" {
-		return has.Digest != wanted.Digest
-	}
-	return has.Tag != "" && wanted.Tag != "" && has.Tag != wanted.Tag
+	return differsInImage(pod, next)
 }

@@ -59,7 +59,7 @@ func (v Volume) readReadiness(recorded ledger.Record) ledger.Readiness {
 	}
 	sent := ledger.ReadinessIn(v.sentAnnotations(v.UID))
 	if onPVC == nil && sent == nil {
-		return readinessOfEarlierRecord(recorded)
+		return assumedReadiness(recorded)
 	}
 	return onPVC.With(slices.Collect(maps.Values(sent))...)
 }

@@ -51,8 +51,8 @@ func (v Volume) FormerObjects() []protocol.Resource {
 	return resources
 }
 
-// readinessOfEarlierRecord returns the readiness of a PVC without that annotation. An earlier release, the original
+// assumedReadiness returns the readiness of a PVC without that annotation. An earlier release, the original
 // operator or a user wrote its record, and counted each version as ready that is not ahead.
-func readinessOfEarlierRecord(recorded ledger.Record) ledger.Readiness {
+func assumedReadiness(recorded ledger.Record) ledger.Readiness {
 	return ledger.Readiness{}.With(recorded.NotAhead(!recorded.Lost())...)
 }

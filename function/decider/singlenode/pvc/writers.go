@@ -19,7 +19,7 @@ const providerManager = "provider-kubernetes/"
 
 // Writers are the Objects that write the PVC, and what the field managers of the PVC show.
 type Writers struct {
-	// current are today's Objects, and former are those of the first release.
+	// current are today's Objects, and former are those that they replace: see stored.go.
 	current, former objectPair
 	// namedRecord is the Object with the name of the record's Object. A deleted Chroma can have left it.
 	namedRecord *unstructured.Unstructured

@@ -140,7 +140,7 @@ func roleOf(of valdv1.Delivery) string {
 	return fit(deliveryPrefix+of.Cluster+"."+of.ProviderConfig, content.LabelValueMaxLength)
 }
 
-// role of a delivery's resource. An existing resource keeps the role and the name that an earlier release gave it: the name of an
+// role of a delivery's resource. An existing resource keeps its role and its name: the name of an
 // Object is its field manager, and another manager could not remove the fields of the ValdRelease.
 func (w world) role(of valdv1.Delivery) string {
 	usual := roleOf(of)
