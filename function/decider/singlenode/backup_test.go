@@ -58,7 +58,8 @@ func TestBackupReady(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		return backups.Decide(a.featureInput(finding.BackupReady), a.serverForBackups(decision{volume: &volume}), a.memory.backups)
+		d := decision{assessment: a, report: &volume}
+		return backups.Decide(d.featureInput(finding.BackupReady), d.serverForBackups(), a.memory.backups)
 	}
 	// after a reconciliation that saw other Pods and another state of the CronJob.
 	after := func(job batchv1.CronJobStatus, pods ...corev1.Pod) func(*assessment) {

@@ -137,53 +137,53 @@ func (a assessment) awaitsGrowth() bool {
 }
 
 // growthResult returns the part of the capacity in the response, and what to remember.
-func (a assessment) growthResult(d decision) (feature.Result, growth.Remembered) {
-	if a.versions.Record.Newer() {
-		return feature.Result{}, a.memory.growth
+func (d decision) growthResult() (feature.Result, growth.Remembered) {
+	if d.versions.Record.Newer() {
+		return feature.Result{}, d.memory.growth
 	}
-	in, questions := a.growthInput(), map[string]reconcile.Requirement{}
-	outcome := growth.Outcome{Restarts: d.pod.forCapacity}
+	in, questions := d.growthInput(), map[string]reconcile.Requirement{}
+	outcome := growth.Outcome{Restarts: d.plan.forCapacity}
 	if in.Storage.Grows() && !d.size.Held.None() {
 		outcome.Storage = cmp.Or(d.size.Held.Detail, "Its StorageClass does not allow expansion.")
 	}
 	if in.Storage.IsShort() {
-		if class := ptr.Deref(a.pvc.Spec.StorageClassName, ""); class != "" {
+		if class := ptr.Deref(d.pvc.Spec.StorageClassName, ""); class != "" {
 			maps.Copy(questions, askForStorageClass(class))
 		}
-		outcome.Fixed = a.storageClass == nil || !ptr.Deref(a.storageClass.AllowVolumeExpansion, false)
+		outcome.Fixed = d.storageClass == nil || !ptr.Deref(d.storageClass.AllowVolumeExpansion, false)
 	}
 	if limit := in.WantedLimit(); limit > 0 {
-		maps.Copy(questions, a.askForAgent())
-		maps.Copy(questions, admission.Questions(a.chroma.GetNamespace()))
+		maps.Copy(questions, d.askForAgent())
+		maps.Copy(questions, admission.Questions(d.chroma.GetNamespace()))
 		questions[reconcile.AskNodeSizes] = reconcile.Requirement{APIVersion: "v1", Kind: "Node"}
-		if outcome.MemoryChecked = a.answered(questions); outcome.MemoryChecked {
-			outcome.Memory = a.obstacleOfLimit(limit)
+		if outcome.MemoryChecked = d.answered(questions); outcome.MemoryChecked {
+			outcome.Memory = d.obstacleOfLimit(limit)
 		}
 	}
-	result, next := growth.Decide(a.featureInput(finding.CapacityAvailable), in, outcome)
+	result, next := growth.Decide(d.featureInput(finding.CapacityAvailable), in, outcome)
 	result.Questions = questions
 	return result, next
 }
 
 // obstacleOfLimit says why the Pod with a larger limit would not start. The function cannot see the Pods of other
 // namespaces, so only a try shows whether a large enough Node has room.
-func (a assessment) obstacleOfLimit(limit int64) string {
-	if !a.versions.Desired.Allowed() || a.versions.Record.Unknown || !a.invalidPod.None() {
+func (d decision) obstacleOfLimit(limit int64) string {
+	if !d.versions.Desired.Allowed() || d.versions.Record.Unknown || !d.invalidPod.None() {
 		return "The condition UpgradeBlocked says why."
 	}
-	larger := *a.blueprint.spec
+	larger := *d.blueprint.spec
 	larger.Resources = growth.WithLimit(larger.Resources, limit)
-	a.blueprint.spec = &larger
-	plan := podPlan{next: &a.versions.Desired}
-	if a.pod.hasAgent() { // More memory must not cost the Pod its agent.
-		plan.agent = a.agent()
-		plan.agent.Image = objects.AgentOf(a.pod.Pod).Image // The plugin does not know the next one.
+	d.blueprint.spec = &larger
+	plan := podPlan{next: &d.versions.Desired}
+	if d.pod.hasAgent() { // More memory must not cost the Pod its agent.
+		plan.agent = d.agent()
+		plan.agent.Image = objects.AgentOf(d.pod.Pod).Image // The plugin does not know the next one.
 	}
-	if refusal := a.judgePod(plan); refusal.Message != "" {
+	if refusal := d.judgePod(plan); refusal.Message != "" {
 		return refusal.Kind + " " + refusal.Name + " refuses it: " + refusal.Message
 	}
 	request := cmp.Or(larger.Resources.Requests.Memory().Value(), limit)
-	all, _ := reconcile.DecodeAll[corev1.Node](a.answers[reconcile.AskNodeSizes].Objects) // In doubt, the scheduler decides.
+	all, _ := reconcile.DecodeAll[corev1.Node](d.answers[reconcile.AskNodeSizes].Objects) // In doubt, the scheduler decides.
 	isTooSmall := func(node corev1.Node) bool {
 		memory := node.Status.Allocatable.Memory().Value()
 		return memory > 0 && memory < request

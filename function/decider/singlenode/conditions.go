@@ -89,23 +89,23 @@ func (w world) previousConditions() []reconcile.Condition {
 }
 
 // upgradeFinding says which change of the spec is held back: of the image first, then of the Pod, then of the PVC.
-func (a assessment) upgradeFinding(pod podPlan, size pvc.SizePlan) finding.Finding {
-	record, desired := a.versions.Record, a.versions.Desired
-	found, metadata := desired.Finding, a.metadataFinding()
-	switch rewritten := !a.edit.rewritten.None(); {
+func (d decision) upgradeFinding() finding.Finding {
+	record, desired := d.versions.Record, d.versions.Desired
+	found, metadata := desired.Finding, d.metadataFinding()
+	switch rewritten := !d.edit.rewritten.None(); {
 	case record.Newer():
 		return finding.New(finding.VersionRecordNewer, nil)
-	case a.volume.State == pvc.Lost, a.volume.State == pvc.Deleting:
-		return a.volume.Obstacle()
-	case a.target.refusedSpec.Attempts > 0 && !record.Unknown:
-		return a.refusedFinding()
-	case rewritten && !record.Unknown && found.Reason == finding.Downgrade && !a.outdated():
-		return a.edit.rewritten // The webhook causes the downgrade: allowing it would change nothing.
+	case d.volume.State == pvc.Lost, d.volume.State == pvc.Deleting:
+		return d.volume.Obstacle()
+	case d.target.refusedSpec.Attempts > 0 && !record.Unknown:
+		return d.refusedFinding()
+	case rewritten && !record.Unknown && found.Reason == finding.Downgrade && !d.outdated():
+		return d.edit.rewritten // The webhook causes the downgrade: allowing it would change nothing.
 	case record.Unknown, !desired.Allowed():
-		switch volume := a.pod.firstReport(); {
-		case a.edit.Seen != nil && record.IsOpen(a.edit.Seen.Incident(record.PVCUID)):
-			found.Detail = a.edit.cause
-		case record.Unknown && a.pod.refusedByAgent() && volume.LastProduct != "" && volume.LastProduct != record.Last:
+		switch volume := d.pod.firstReport(); {
+		case d.edit.Seen != nil && record.IsOpen(d.edit.Seen.Incident(record.PVCUID)):
+			found.Detail = d.edit.cause
+		case record.Unknown && d.pod.refusedByAgent() && volume.LastProduct != "" && volume.LastProduct != record.Last:
 			found.Detail = fmt.Sprintf(
 				"The agent found that %s %s opened the volume last, not %s.",
 				compatibility.Title(volume.LastProduct),
@@ -115,12 +115,12 @@ func (a assessment) upgradeFinding(pod podPlan, size pvc.SizePlan) finding.Findi
 		}
 		found.Detail = strings.TrimSpace(found.Detail + " " + record.Ignored)
 		return found
-	case !pod.blocked.None():
-		return pod.blocked
+	case !d.plan.blocked.None():
+		return d.plan.blocked
 	case rewritten:
-		return a.edit.rewritten
-	case !size.Held.None() && !a.storage().Grows(): // Otherwise CapacityAvailable says it.
-		return size.Held
+		return d.edit.rewritten
+	case !d.size.Held.None() && !d.storage().Grows(): // Otherwise CapacityAvailable says it.
+		return d.size.Held
 	case !metadata.None():
 		return metadata
 	case found.Reason == finding.VersionAllowed:

@@ -59,102 +59,103 @@ func Decide(request reconcile.Request) (reconcile.Result, error) {
 	if err != nil {
 		return reconcile.Result{}, err
 	}
-	result, err := chosen.result(chosen.decide())
+	result, err := chosen.decide().result()
 	result.Image = verdict
 	return result, err
 }
 
-// A decision says what changes about the server in this reconciliation.
+// A decision says what changes about the server in this reconciliation. Its methods write the response, and change no plan.
 type decision struct {
-	pod  podPlan
+	assessment
+
+	plan podPlan
 	size pvc.SizePlan
 	// record has the version of the next Pod.
 	record versioning.Record
-	// volume is the last report of the agent. It can be nil.
-	volume *chroma.VolumeStatus
+	// report is the last report of the agent. It can be nil.
+	report *chroma.VolumeStatus
 	// routing says whether clients reach the server through the gateway.
 	routing gateway.Routing
-	restore restore.Memory
+	// restored is the state of the restore after this reconciliation.
+	restored restore.Memory
 }
 
 func (a assessment) decide() decision {
 	size := a.volume.PlanSize(a.storageClass, a.answers[askStorageClass].Answered, a.memory.refusals.size, a.Now)
-	pod := a.podPlan().withNode(a.pod.object(), a.answers)
-	d := decision{pod: pod, size: size, record: a.versions.Record, volume: a.volumeStatus()}
-	if d.pod.next != nil {
-		d.record = d.record.RaisedFor(*d.pod.next)
+	plan := a.podPlan().withNode(a.pod.object(), a.answers)
+	d := decision{assessment: a, plan: plan, size: size, record: a.versions.Record, report: a.volumeStatus()}
+	if plan.next != nil {
+		d.record = d.record.RaisedFor(*plan.next)
 	}
 	return d
 }
 
 // result merges the parts of the server and of its features.
-func (a assessment) result(d decision) (reconcile.Result, error) {
-	ofRestore, restored := a.restore.Decide(a.featureInput(finding.DataRestored), a.targetOfRestore(d))
-	d.restore = restored
-	ofGateway, routing := a.gateway.Decide(a.featureInput(finding.GatewayReady), a.serverForGateway(d))
+func (d decision) result() (reconcile.Result, error) {
+	ofRestore, restored := d.restore.Decide(d.featureInput(finding.DataRestored), d.targetOfRestore())
+	d.restored = restored
+	ofGateway, routing := d.gateway.Decide(d.featureInput(finding.GatewayReady), d.serverForGateway())
 	d.routing = routing
-	next := a.nextMemory(d)
-	saved := a.memory.backups.With(a.Now, a.continuous.Saved()...)
-	ofBackups, attempts := a.backups.Decide(a.featureInput(finding.BackupReady), a.serverForBackups(d), saved)
-	ofServer, server := a.serverResult(d, next.refusals.agent, attempts)
-	ofContinuous := a.continuous.Decide(a.featureInput(finding.ContinuousBackupReady), a.serverForContinuous(d))
-	ofHistory := history.Decide(a.featureInput(finding.HistoryKept), a.chroma.Spec, historyIn(d.volume))
-	ofCompaction, compactions := a.compaction.Decide(a.featureInput(finding.Compacted), d.pod.compaction)
-	ofGrowth, grown := a.growthResult(d)
-	ofAgent := a.serverForOutdated().Decide(a.featureInput(finding.RestartPending), a.answers)
+	next := d.nextMemory()
+	saved := d.memory.backups.With(d.Now, d.continuous.Saved()...)
+	ofBackups, attempts := d.backups.Decide(d.featureInput(finding.BackupReady), d.serverForBackups(), saved)
+	ofServer, server := d.serverResult(next.refusals.agent, attempts)
+	ofContinuous := d.continuous.Decide(d.featureInput(finding.ContinuousBackupReady), d.serverForContinuous())
+	ofHistory := history.Decide(d.featureInput(finding.HistoryKept), d.chroma.Spec, historyIn(d.report))
+	ofCompaction, compactions := d.compaction.Decide(d.featureInput(finding.Compacted), d.plan.compaction)
+	ofGrowth, grown := d.growthResult()
+	ofAgent := d.serverForOutdated().Decide(d.featureInput(finding.RestartPending), d.answers)
 	merged := feature.Merge(
 		ofServer, ofRestore, ofBackups, ofContinuous, ofGateway, ofHistory, ofCompaction, ofGrowth, ofAgent,
-		a.retireFormerObjects(),
+		d.retireFormerObjects(),
 	)
 
-	plan, err := a.Plan(restored.CloseServices(merged.Resources, chroma.RoleService))
+	plan, err := d.Plan(restored.CloseServices(merged.Resources, chroma.RoleService))
 	if err != nil {
 		return reconcile.Result{}, err
 	}
 	next.backups, next.restore = attempts, restored
 	next.compactions, next.growth = compactions, grown
 	next.refusals.writes = plan.Retries
-	next.phase = phaseOf(server, a.memory.wasReady())
+	next.phase = phaseOf(server, d.memory.wasReady())
 	ready := server.Reason == finding.PodReady
 	if ready && !merged.Unready.None() {
 		ready = false
-		next.phase = phaseOf(merged.Unready, a.memory.phase != chroma.PhaseCreating)
+		next.phase = phaseOf(merged.Unready, d.memory.phase != chroma.PhaseCreating)
 	}
 	return reconcile.Result{
 		Resources: plan.Resources, Requirements: merged.Questions, Status: next.encode(), Conditions: merged.Conditions,
-		Events: a.Events(merged.Conditions),
-		Ready:  ready, TTL: a.adjustedTTL(server.Reason, feature.Sooner(merged.TTL, plan.Again)),
+		Events: d.Events(merged.Conditions),
+		Ready:  ready, TTL: d.adjustedTTL(server.Reason, feature.Sooner(merged.TTL, plan.Again)),
 	}, nil
 }
 
 // serverResult returns the part of the server and its volume, and the finding of the condition ServerReady.
-func (a assessment) serverResult(
-	d decision, withoutAgent chroma.Retry, backups backup.Attempts,
-) (feature.Result, finding.Finding) {
-	resources, table := a.desiredResources(d), a.serverTable()
+func (d decision) serverResult(withoutAgent chroma.Retry, backups backup.Attempts) (feature.Result, finding.Finding) {
+	resources, table := d.desiredResources(), d.serverTable()
 	for i, row := range table {
 		if slices.Contains(d.routing.Switching, row.Role) {
 			table[i].Refusal = "" // The gateway reports it.
 		}
 	}
 	// A conflict or a refused write comes before the state of the Pod: without the Service, clients cannot reach the Pod.
-	server := finding.First(table.WriteFinding(a.State, resources), d.pod.server)
-	data := a.stallFinding(a.dataFinding(d.volume, withoutAgent), d.pod)
-	isReplaced := a.pod == nil || a.pod.DeletionTimestamp != nil || a.pod.report == nil || a.awaitsGrowth()
+	server := finding.First(table.WriteFinding(d.State, resources), d.plan.server)
+	data := d.stallFinding(d.dataFinding(d.report, withoutAgent))
+	isReplaced := d.pod == nil || d.pod.DeletionTimestamp != nil || d.pod.report == nil || d.awaitsGrowth()
 	if isReplaced && (data.Reason == finding.IndexNotBuilt || data.Reason == finding.IndexLacksRoom) {
 		data = finding.Finding{} // The next Pod builds the index.
 	}
-	fault := a.faultFinding(d.pod)
-	data = withFault(a.unlessOutdated(a.unlessLeftInWAL(data, withoutAgent), d.volume, backups), fault)
-	questions := a.questions()
-	maps.Copy(questions, d.pod.questions)
-	maps.Copy(questions, a.pod.mountQuestions(a.Now))
+	fault := d.faultFinding()
+	data = withFault(d.unlessOutdated(d.unlessLeftInWAL(data, withoutAgent), d.report, backups), fault)
+	questions := d.questions()
+	maps.Copy(questions, d.plan.questions)
+	maps.Copy(questions, d.pod.mountQuestions(d.Now))
 	if class := d.size.NeedsClass; class != "" {
 		maps.Copy(questions, askForStorageClass(class))
 	}
 	return feature.Result{
-		Resources: resources, Questions: questions, TTL: min(d.pod.ttl, a.unwatchedTTL(d.size)),
-		Conditions: conditionsOf(a.findingFacts(), server, a.upgradeFinding(d.pod, d.size), data),
+		Resources: resources, Questions: questions, TTL: min(d.plan.ttl, d.unwatchedTTL()),
+		Conditions: conditionsOf(d.findingFacts(), server, d.upgradeFinding(), data),
 		Unready:    fault,
 	}, server
 }

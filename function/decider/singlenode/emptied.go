@@ -1,9 +1,6 @@
 package singlenode
 
 import (
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/labels"
-
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/decider/singlenode/objects"
 	"github.com/function-chroma/function-chroma/function/shared/protocol"
@@ -50,15 +47,4 @@ func (a assessment) afterLoss() podPlan {
 		return plan
 	}
 	return a.remove(plan)
-}
-
-// withNeedsData brings the annotation of a kept Pod up to date. Like a label, it waits for the end of an attempt.
-func (a assessment) withNeedsData(kept map[string]any) map[string]any {
-	isPending := a.versions.Record.Attempt.Pending() || a.memory.attempt.Pending()
-	if kept == nil || !objects.ReadsNeedsData(a.pod.Pod) || !a.needsData() || isPending || a.versions.Record.Newer() {
-		return kept
-	}
-	pod := &unstructured.Unstructured{Object: kept}
-	pod.SetAnnotations(labels.Merge(pod.GetAnnotations(), labels.Set{chroma.AnnotationNeedsData: chroma.AnnotationTrue}))
-	return pod.Object
 }

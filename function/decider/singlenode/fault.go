@@ -33,17 +33,17 @@ func withoutFault(report *chroma.VolumeStatus) *chroma.VolumeStatus {
 }
 
 // faultFinding names the fault of the server, and says what happens next. None: there is no fault.
-func (a assessment) faultFinding(plan podPlan) finding.Finding {
-	fault := a.pod.fault()
+func (d decision) faultFinding() finding.Finding {
+	fault := d.pod.fault()
 	if fault == "" {
 		return finding.Finding{}
 	}
-	found := finding.OfFault(fault).With(finding.Facts{"more-space": a.storage().Enough()})
+	found := finding.OfFault(fault).With(finding.Facts{"more-space": d.storage().Enough()})
 	switch {
-	case plan.policy == protocol.Delete, a.pod.asksForRestart() && plan.repairWaits == "":
+	case d.plan.policy == protocol.Delete, d.pod.asksForRestart() && d.plan.repairWaits == "":
 		return found.Adding("The function restarts the server.")
-	case a.pod.asksForRestart():
-		return found.Adding("The function cannot restart the server yet. " + plan.repairWaits).
+	case d.pod.asksForRestart():
+		return found.Adding("The function cannot restart the server yet. " + d.plan.repairWaits).
 			Adding("The agent restarts it after two minutes.")
 	}
 	return found.Adding(finding.AfterFault(fault))

@@ -23,12 +23,12 @@ import (
 // This file tells each feature the few facts that it needs about the server. The features have their own packages.
 
 // featureInput returns what each feature gets, for the one that reports a condition.
-func (a assessment) featureInput(condition finding.ConditionType) feature.Input {
+func (d decision) featureInput(condition finding.ConditionType) feature.Input {
 	return feature.Input{
-		State:    a.State,
-		Facts:    a.findingFacts(),
-		Previous: a.memory.conditions[condition],
-		ReadOnly: a.versions.Record.Newer(),
+		State:    d.State,
+		Facts:    d.findingFacts(),
+		Previous: d.memory.conditions[condition],
+		ReadOnly: d.versions.Record.Newer(),
 	}
 }
 
@@ -44,75 +44,75 @@ func (a assessment) gatewayPlacement() gateway.Placement {
 	return gateway.Placement{Spec: withPodFields(chroma.ChromaSpec{}, *spec), Hibernated: hibernated}
 }
 
-func (a assessment) serverForGateway(d decision) gateway.Server {
+func (d decision) serverForGateway() gateway.Server {
 	server := gateway.Server{
-		Placement: a.gatewayPlacement(), WasReady: a.memory.wasReady(), Affinity: a.chroma.Spec.Affinity,
-		RestrictsClients: a.restrictsClients(), Rules: a.rules,
+		Placement: d.gatewayPlacement(), WasReady: d.memory.wasReady(), Affinity: d.chroma.Spec.Affinity,
+		RestrictsClients: d.restrictsClients(), Rules: d.rules,
 	}
 	switch {
-	case a.pod != nil && a.pod.isReady() && !d.restore.KeepsClientsOut():
-		server.State, server.Created = gateway.ServerReady, a.pod.CreationTimestamp.Time
-	case a.pod != nil:
-		server.State, server.Created = gateway.ServerUnready, a.pod.CreationTimestamp.Time
-	case a.chroma.Spec.Gateway != nil && len(a.rules.Quotas) > 0:
-		server.AwaitedPods = append(server.AwaitedPods, a.podTemplate(podPlan{next: &a.versions.Desired, agent: a.agent()}))
+	case d.pod != nil && d.pod.isReady() && !d.restored.KeepsClientsOut():
+		server.State, server.Created = gateway.ServerReady, d.pod.CreationTimestamp.Time
+	case d.pod != nil:
+		server.State, server.Created = gateway.ServerUnready, d.pod.CreationTimestamp.Time
+	case d.chroma.Spec.Gateway != nil && len(d.rules.Quotas) > 0:
+		server.AwaitedPods = append(server.AwaitedPods, d.podTemplate(podPlan{next: &d.versions.Desired, agent: d.agent()}))
 	}
-	found, previous := d.pod.server, a.memory.server()
+	found, previous := d.plan.server, d.memory.server()
 	if found.Level() == finding.Good && previous.Reason == found.Reason && server.State != gateway.ServerUnready {
-		reported := a.memory.generation == a.chroma.GetGeneration() && (a.pod == nil || a.memory.pod.uid == a.pod.GetUID())
-		server.HealthyFor = a.Now.Sub(previous.Since)
-		server.Settled = reported && d.pod.ttl == ttlSettled && len(d.pod.questions) == 0
+		reported := d.memory.generation == d.chroma.GetGeneration() && (d.pod == nil || d.memory.pod.uid == d.pod.GetUID())
+		server.HealthyFor = d.Now.Sub(previous.Since)
+		server.Settled = reported && d.plan.ttl == ttlSettled && len(d.plan.questions) == 0
 	}
 	return server
 }
 
-func (a assessment) serverForBackups(d decision) backup.Server {
-	server := backupServerOf(a.pod, *a.blueprint.spec)
-	server.Product, server.Restoring, server.Restore = a.versions.Record.Last, d.restore.HoldsBackups(), d.restore.Status
-	server.Source = a.restore.Source
-	server.LacksVectors = d.volume != nil &&
-		(d.volume.State == chroma.VolumeLogIncomplete || d.volume.State == chroma.VolumeIndexDamaged)
+func (d decision) serverForBackups() backup.Server {
+	server := backupServerOf(d.pod, *d.blueprint.spec)
+	server.Product, server.Restoring, server.Restore = d.versions.Record.Last, d.restored.HoldsBackups(), d.restored.Status
+	server.Source = d.restore.Source
+	server.LacksVectors = d.report != nil &&
+		(d.report.State == chroma.VolumeLogIncomplete || d.report.State == chroma.VolumeIndexDamaged)
 	switch {
-	case a.settings.Agent.Disabled:
+	case d.settings.Agent.Disabled:
 		server.Obstacle = finding.New(finding.BackupNeedsAgent, nil).In(finding.AgentOff)
-	case a.pod != nil && !a.pod.hasAgent():
+	case d.pod != nil && !d.pod.hasAgent():
 		server.Obstacle = finding.New(finding.BackupNeedsAgent, nil)
-	case d.volume != nil && d.volume.WithoutWAL:
+	case d.report != nil && d.report.WithoutWAL:
 		server.Obstacle = finding.New(finding.BackupNeedsDisk, nil)
 	}
 	return server
 }
 
-func (a assessment) serverForContinuous(d decision) continuous.Server {
-	if !a.continuous.Wanted() {
+func (d decision) serverForContinuous() continuous.Server {
+	if !d.continuous.Wanted() {
 		return continuous.Server{}
 	}
-	server := continuous.Server{Server: a.serverForBackups(d), State: d.pod.server, Since: a.Now, Rules: a.rules}
+	server := continuous.Server{Server: d.serverForBackups(), State: d.plan.server, Since: d.Now, Rules: d.rules}
 	// The steps go on until the server of the old volume has stopped. On the new one, they follow the first backup.
-	savesLastWrites := a.pod != nil && a.restore.AwaitsPVCDeletion(a.volume.UID) && !d.restore.Status.LacksData()
-	server.Restoring = server.Restoring && !savesLastWrites || d.restore.Status.AwaitsBackup()
-	server.HasPod, server.LastPod = a.pod != nil, a.memory.pod.uid
-	if previous := a.memory.server(); previous.Reason == server.State.Reason {
+	savesLastWrites := d.pod != nil && d.restore.AwaitsPVCDeletion(d.volume.UID) && !d.restored.Status.LacksData()
+	server.Restoring = server.Restoring && !savesLastWrites || d.restored.Status.AwaitsBackup()
+	server.HasPod, server.LastPod = d.pod != nil, d.memory.pod.uid
+	if previous := d.memory.server(); previous.Reason == server.State.Reason {
 		server.Since = previous.Since
 	}
-	if a.pod != nil && a.pod.GetDeletionTimestamp() == nil && d.pod.policy != protocol.Delete {
-		server.ServesSteps = objects.ServesSteps(a.pod.Pod)
+	if d.pod != nil && d.pod.GetDeletionTimestamp() == nil && d.plan.policy != protocol.Delete {
+		server.ServesSteps = objects.ServesSteps(d.pod.Pod)
 	}
 	return server
 }
 
 // targetOfRestore has the function's own agent: that of a running Pod can have another version.
-func (a assessment) targetOfRestore(d decision) restore.Target {
+func (d decision) targetOfRestore() restore.Target {
 	server := backup.Server{
-		Spec: workload.NodesOf(*a.blueprint.spec), API: &backup.API{Chroma: a.endpoint(), Access: a.servedAccess()},
+		Spec: workload.NodesOf(*d.blueprint.spec), API: &backup.API{Chroma: d.endpoint(), Access: d.servedAccess()},
 	}
-	for _, secret := range a.blueprint.spec.ImagePullSecrets {
+	for _, secret := range d.blueprint.spec.ImagePullSecrets {
 		server.PullSecrets = append(server.PullSecrets, corev1.LocalObjectReference{Name: secret.Name})
 	}
 	return restore.Target{
-		Server: server.WithAgent(a.settings.Agent, a.answers), Ready: d.pod.server.Reason == finding.PodReady,
-		Storage: string(a.volume.UID), Filling: d.pod.server,
-		BackupsStopped: a.backups.Stopped(a.Now) && a.continuous.Stopped(a.Now),
+		Server: server.WithAgent(d.settings.Agent, d.answers), Ready: d.plan.server.Reason == finding.PodReady,
+		Storage: string(d.volume.UID), Filling: d.plan.server,
+		BackupsStopped: d.backups.Stopped(d.Now) && d.continuous.Stopped(d.Now),
 	}
 }
 

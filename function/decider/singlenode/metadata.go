@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/decider/singlenode/objects"
 	"github.com/function-chroma/function-chroma/function/shared/protocol"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
@@ -49,28 +50,44 @@ func (w world) wantedPodMetadata() chroma.Metadata {
 	})
 }
 
-// relabels says whether the Pod needs other labels or annotations now. They wait for the end of an attempt: a refused
-// write of the Pod counts as proof that its version has never started.
-func (a assessment) relabels() bool {
-	if a.pod == nil || a.pod.GetDeletionTimestamp() != nil || a.versions.Record.Newer() {
-		return false
-	}
-	attempts := a.versions.Record.Attempt.Pending() || a.memory.attempt.Pending()
-	return !attempts && !a.pod.sentMetadata().Equal(a.wantedPodMetadata())
+// A podMetadata says what changes in the labels and annotations of the existing Pod.
+type podMetadata struct {
+	// relabels says that the user wants other labels or annotations. After a refusal, they are held until the next try.
+	relabels, isHeld bool
+	wanted           chroma.Metadata
+	// ownLabels are those of each composed resource.
+	ownLabels map[string]string
+	// needsData says that the Pod is to have the annotation needs-data.
+	needsData bool
 }
 
-// relabelled applies a kept Pod with the wanted labels and annotations. After a refusal, the Pod is kept until the next
-// try.
-func (a assessment) relabelled(kept protocol.Resource) protocol.Resource {
-	if !a.relabels() || a.Obstacle(chroma.RolePod) != protocol.None {
+// podMetadata changes nothing during an attempt: a refused write of the Pod counts as proof that its version has never started.
+func (d decision) podMetadata() podMetadata {
+	if d.pod == nil || d.pod.GetDeletionTimestamp() != nil || d.versions.Record.Newer() ||
+		d.versions.Record.Attempt.Pending() || d.memory.attempt.Pending() {
+		return podMetadata{}
+	}
+	wanted := d.wantedPodMetadata()
+	return podMetadata{
+		relabels: !d.pod.sentMetadata().Equal(wanted), isHeld: d.Obstacle(chroma.RolePod) != protocol.None,
+		wanted: wanted, ownLabels: d.Labels, needsData: objects.ReadsNeedsData(d.pod.Pod) && d.needsData(),
+	}
+}
+
+// update a kept Pod. With other labels or annotations of the user, it is applied instead.
+func (m podMetadata) update(kept protocol.Resource) protocol.Resource {
+	pod := &unstructured.Unstructured{Object: kept.Kept}
+	if m.needsData {
+		pod.SetAnnotations(labels.Merge(pod.GetAnnotations(), labels.Set{chroma.AnnotationNeedsData: chroma.AnnotationTrue}))
+	}
+	if !m.relabels || m.isHeld {
 		return kept
 	}
-	pod, wanted := &unstructured.Unstructured{Object: kept.Kept}, a.wantedPodMetadata()
 	ownLabels, ownAnnotations := pod.GetLabels(), pod.GetAnnotations()
 	maps.DeleteFunc(ownLabels, func(key, _ string) bool { return !chroma.ReservedLabel(key) })
 	maps.DeleteFunc(ownAnnotations, func(key, _ string) bool { return !chroma.ReservedAnnotation(key) })
-	pod.SetLabels(labels.Merge(wanted.LabelSet(), labels.Merge(ownLabels, a.Labels)))
-	pod.SetAnnotations(labels.Merge(wanted.Annotations, ownAnnotations))
+	pod.SetLabels(labels.Merge(m.wanted.LabelSet(), labels.Merge(ownLabels, m.ownLabels)))
+	pod.SetAnnotations(labels.Merge(m.wanted.Annotations, ownAnnotations))
 	return protocol.Resource{Role: chroma.RolePod, Policy: protocol.Apply, Manifest: pod.Object, Ready: kept.Ready}
 }
 
@@ -90,9 +107,9 @@ func (a assessment) podContent() string {
 }
 
 // metadataFinding says which object lacks the user's labels or annotations, because the API server refuses them.
-func (a assessment) metadataFinding() finding.Finding {
-	if refusal, refused := a.Refusal(chroma.RolePod); refused && a.relabels() {
-		return refusal.Finding(finding.MetadataRefused, a.Owner).On("Pod", a.pod.GetName())
+func (d decision) metadataFinding() finding.Finding {
+	if refusal, refused := d.Refusal(chroma.RolePod); refused && d.podMetadata().relabels {
+		return refusal.Finding(finding.MetadataRefused, d.Owner).On("Pod", d.pod.GetName())
 	}
-	return a.volume.MetadataFinding()
+	return d.volume.MetadataFinding()
 }

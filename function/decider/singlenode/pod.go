@@ -283,25 +283,24 @@ func (a assessment) waitForEnd() podPlan {
 	return plan
 }
 
-// podResource of a plan.
-func (a assessment) podResource(plan podPlan) protocol.Resource {
+// podResource follows the plan.
+func (d decision) podResource() protocol.Resource {
 	switch {
-	case plan.policy == protocol.Apply:
-		manifest := a.newPod(plan).WithAnnotations(map[string]string{chroma.AnnotationConfig: a.config})
-		manifest.WithAnnotations(a.versions.Record.Attempt.PodAnnotations())
-		if a.needsData() {
+	case d.plan.policy == protocol.Apply:
+		manifest := d.newPod(d.plan).WithAnnotations(map[string]string{chroma.AnnotationConfig: d.config})
+		manifest.WithAnnotations(d.versions.Record.Attempt.PodAnnotations())
+		if d.needsData() {
 			manifest.WithAnnotations(map[string]string{chroma.AnnotationHasData: chroma.AnnotationTrue})
 		}
 		return protocol.Resource{Role: chroma.RolePod, Policy: protocol.Apply, Manifest: manifest}
-	case plan.policy == protocol.Delete, a.pod == nil:
+	case d.plan.policy == protocol.Delete, d.pod == nil:
 		return protocol.Resource{Role: chroma.RolePod, Policy: protocol.Delete}
 	}
-	kept := a.pod.kept(a.edit.admitted)
-	if plan.correct {
-		kept.Kept = corrected(kept.Kept, a.blueprint.spec, *plan.next)
+	kept := d.pod.kept(d.edit.admitted)
+	if d.plan.correct {
+		kept.Kept = corrected(kept.Kept, d.blueprint.spec, *d.plan.next)
 	}
-	kept.Kept = a.withNeedsData(kept.Kept)
-	return a.relabelled(kept)
+	return d.podMetadata().update(kept)
 }
 
 // newPod of a plan.

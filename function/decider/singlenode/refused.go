@@ -43,9 +43,9 @@ func (a assessment) judgePod(plan podPlan) admission.Refusal {
 }
 
 // refusedFinding says that the server runs with the last spec that was ready, and how to try the current spec again.
-func (a assessment) refusedFinding() finding.Finding {
-	found := protocol.Refusal{Retry: a.target.refusedSpec}.Finding(finding.PodRefused, a.Owner)
-	if a.pod == nil {
+func (d decision) refusedFinding() finding.Finding {
+	found := protocol.Refusal{Retry: d.target.refusedSpec}.Finding(finding.PodRefused, d.Owner)
+	if d.pod == nil {
 		return found
 	}
 	return found.Adding("The server runs with the last spec that was ready.").In(finding.CanRetry)

@@ -61,19 +61,19 @@ func (a assessment) contents() map[string]string {
 	return contents
 }
 
-// desiredResources returns the server's resources after a decision. If a newer function wrote the version record, only
+// desiredResources returns the server's resources. If a newer function wrote the version record, only
 // the Pod follows its plan, which keeps it or waits for its end. The protocol keeps all others.
-func (a assessment) desiredResources(d decision) []protocol.Resource {
-	if a.versions.Record.Newer() {
-		return []protocol.Resource{a.podResource(d.pod)}
+func (d decision) desiredResources() []protocol.Resource {
+	if d.versions.Record.Newer() {
+		return []protocol.Resource{d.podResource()}
 	}
 	return []protocol.Resource{
-		a.podResource(d.pod),
-		a.volume.Object(d.size.Send, a.pod != nil, a.Obstacle(chroma.RolePVC)),
-		a.volume.RecordObject(d.record.Record, a.versions.Readiness),
-		a.configMap(d),
-		a.serviceForClients(d.routing),
-		a.networkPolicy(),
+		d.podResource(),
+		d.volume.Object(d.size.Send, d.pod != nil, d.Obstacle(chroma.RolePVC)),
+		d.volume.RecordObject(d.record.Record, d.versions.Readiness),
+		d.configMap(),
+		d.serviceForClients(d.routing),
+		d.networkPolicy(),
 	}
 }
 

@@ -85,17 +85,17 @@ func (a assessment) restartIfPossible(plan podPlan) (podPlan, heldRestart) {
 }
 
 // stallFinding adds to the report of a stalled server what happens next. Other findings are unchanged.
-func (a assessment) stallFinding(found finding.Finding, plan podPlan) finding.Finding {
+func (d decision) stallFinding(found finding.Finding) finding.Finding {
 	if found.Reason != finding.ServerStalled {
 		return found
 	}
 	var next string
 	switch {
-	case plan.repairWaits != "":
-		next = "The function cannot restart the server yet. " + plan.repairWaits
-	case plan.repairs:
+	case d.plan.repairWaits != "":
+		next = "The function cannot restart the server yet. " + d.plan.repairWaits
+	case d.plan.repairs:
 		next = "The function restarts the server, and the agent repairs the volume."
-	case a.pod != nil && a.pod.report != nil && !a.pod.report.Restart && plan.policy == protocol.Keep:
+	case d.pod != nil && d.pod.report != nil && !d.pod.report.Restart && d.plan.policy == protocol.Keep:
 		next = "The agent asks for a restart only once, so the function keeps the server."
 		found = found.In(finding.ServerKept)
 	default:

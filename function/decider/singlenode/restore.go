@@ -115,13 +115,13 @@ func (p *serverPod) restoreProgress(now time.Time) (progress finding.Finding, me
 }
 
 // restoredMessage returns status.restored: the agent's first message about the files of the current volume.
-func (a assessment) restoredMessage() string {
-	switch _, message := a.pod.restoreProgress(a.Now); {
-	case a.volume.Renewed, a.pod.isStoppedByLoss():
+func (d decision) restoredMessage() string {
+	switch _, message := d.pod.restoreProgress(d.Now); {
+	case d.volume.Renewed, d.pod.isStoppedByLoss():
 		return ""
 	case !restore.HasRestoredFiles(message):
-		return a.memory.restored
+		return d.memory.restored
 	default:
-		return cmp.Or(a.memory.restored, message)
+		return cmp.Or(d.memory.restored, message)
 	}
 }

@@ -143,19 +143,19 @@ func (a assessment) hasConfig() bool {
 
 // configMap of the server. A container that restarts reads it: while a Pod stays, it has the content that the server
 // was started with, even if a user changes the spec or the ConfigMap.
-func (a assessment) configMap(d decision) protocol.Resource {
-	out, content := protocol.Resource{Role: chroma.RoleConfig, Ready: true}, a.config
-	if a.pod == nil && !d.pod.updateConfig {
+func (d decision) configMap() protocol.Resource {
+	out, content := protocol.Resource{Role: chroma.RoleConfig, Ready: true}, d.config
+	if d.pod == nil && !d.plan.updateConfig {
 		return out
 	}
-	if !d.pod.updateConfig {
-		started := a.pod.GetAnnotations()[chroma.AnnotationConfig]
-		if started == "" && a.Observed[chroma.RoleConfig] != nil {
+	if !d.plan.updateConfig {
+		started := d.pod.GetAnnotations()[chroma.AnnotationConfig]
+		if started == "" && d.Observed[chroma.RoleConfig] != nil {
 			return out // The Pod does not say with which content it started.
 		}
-		content = cmp.Or(started, a.config)
+		content = cmp.Or(started, d.config)
 	}
-	out.Policy, out.Manifest = protocol.Apply, objects.ConfigMap(a.chroma.GetName(), a.chroma.GetNamespace(), content)
+	out.Policy, out.Manifest = protocol.Apply, objects.ConfigMap(d.chroma.GetName(), d.chroma.GetNamespace(), content)
 	return out
 }
 

@@ -9,44 +9,44 @@ import (
 )
 
 // nextMemory returns what the next reconciliation must know about the server and its volume.
-func (a assessment) nextMemory(d decision) memory {
-	next := a.memory
+func (d decision) nextMemory() memory {
+	next := d.memory
 	next.record = &d.record.Record
-	next.attempt = a.versions.AttemptAfter(d.record, d.pod.policy == protocol.Apply)
-	next.pvc = a.volume.Memory(a.chroma.Spec.PVCDeletionPolicy)
-	next.defaultImage = a.versions.Desired.KeptDefault
-	next.volume, next.wal = d.volume, a.walAtStop(d.pod.server)
-	next.restored = a.restoredMessage()
-	next.endpoint = a.endpoint()
-	next.generation = a.chroma.GetGeneration()
+	next.attempt = d.versions.AttemptAfter(d.record, d.plan.policy == protocol.Apply)
+	next.pvc = d.volume.Memory(d.chroma.Spec.PVCDeletionPolicy)
+	next.defaultImage = d.versions.Desired.KeptDefault
+	next.volume, next.wal = d.report, d.walAtStop(d.plan.server)
+	next.restored = d.restoredMessage()
+	next.endpoint = d.endpoint()
+	next.generation = d.chroma.GetGeneration()
 	next.refusals = refusals{
-		spec:  a.target.refusedSpec,
-		image: a.versions.RefusedImage,
-		agent: a.withoutAgent(),
+		spec:  d.target.refusedSpec,
+		image: d.versions.RefusedImage,
+		agent: d.withoutAgent(),
 		size:  d.size.Retry,
 	}
-	if d.pod.policy == protocol.Apply {
-		next.refusals.agent = d.pod.withoutAgent
+	if d.plan.policy == protocol.Apply {
+		next.refusals.agent = d.plan.withoutAgent
 	}
-	if a.pod == nil {
+	if d.pod == nil {
 		return next
 	}
 	next.pod = rememberedPod{
-		name: a.pod.GetName(),
-		uid:  a.pod.GetUID(),
-		node: cmp.Or(a.pod.Spec.NodeName, a.memory.pod.node),
+		name: d.pod.GetName(),
+		uid:  d.pod.GetUID(),
+		node: cmp.Or(d.pod.Spec.NodeName, d.memory.pod.node),
 	}
-	if !a.pod.isReady() || a.pod.GetDeletionTimestamp() != nil {
+	if !d.pod.isReady() || d.pod.GetDeletionTimestamp() != nil {
 		return next
 	}
-	next.readyImage = a.pod.serverImage()
-	if !a.outdated() {
-		ready := *a.blueprint.spec
+	next.readyImage = d.pod.serverImage()
+	if !d.outdated() {
+		ready := *d.blueprint.spec
 		ready.PodMetadata = nil // The API server may refuse those of the spec.
-		if sent := a.pod.sentMetadata(); !sent.IsEmpty() {
+		if sent := d.pod.sentMetadata(); !sent.IsEmpty() {
 			ready.PodMetadata = &chroma.PodMetadata{Metadata: sent}
 		}
-		next.readySpec = readySpecOf(ready, a.versions.Desired.Image)
+		next.readySpec = readySpecOf(ready, d.versions.Desired.Image)
 	}
 	return next
 }

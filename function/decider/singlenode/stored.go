@@ -27,13 +27,13 @@ func (w *world) convertStored() {
 }
 
 // retireFormerObjects returns the part of the Objects with which the first release wrote the PVC.
-func (a assessment) retireFormerObjects() feature.Result {
+func (d decision) retireFormerObjects() feature.Result {
 	var result feature.Result
-	if a.writers.HasStrayOwner() && a.Obstacle(chroma.RolePVC) == protocol.None {
+	if d.writers.HasStrayOwner() && d.Obstacle(chroma.RolePVC) == protocol.None {
 		result.TTL = ttlChanging
 	}
-	if !a.versions.Record.Newer() {
-		result.Resources = a.volume.FormerObjects()
+	if !d.versions.Record.Newer() {
+		result.Resources = d.volume.FormerObjects()
 	}
 	return result
 }

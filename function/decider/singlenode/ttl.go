@@ -38,9 +38,9 @@ const (
 )
 
 // unwatchedTTL is short while the function waits for the PVC or the Service. Crossplane does not watch them.
-func (a assessment) unwatchedTTL(size pvc.SizePlan) time.Duration {
-	writesPVC := !a.versions.Record.Newer() && a.volume.Differs(size.Send) && a.Obstacle(chroma.RolePVC) == protocol.None
-	if writesPVC || a.Obstacle(chroma.RoleService) == protocol.Deleting {
+func (d decision) unwatchedTTL() time.Duration {
+	writesPVC := !d.versions.Record.Newer() && d.volume.Differs(d.size.Send) && d.Obstacle(chroma.RolePVC) == protocol.None
+	if writesPVC || d.Obstacle(chroma.RoleService) == protocol.Deleting {
 		return ttlChanging
 	}
 	return ttlSettled

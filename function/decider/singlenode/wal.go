@@ -72,11 +72,11 @@ func (p *serverPod) walAtStop(known chroma.WALAtStop, now time.Time) chroma.WALA
 }
 
 // unlessLeftInWAL returns what was found about the data of a Pod, unless it lacks the agent that WAL mode needs.
-func (a assessment) unlessLeftInWAL(found finding.Finding, without chroma.Retry) finding.Finding {
-	if a.pod == nil || a.pod.hasAgent() || a.volume.Renewed || a.memory.wal != chroma.WALStays {
+func (d decision) unlessLeftInWAL(found finding.Finding, without chroma.Retry) finding.Finding {
+	if d.pod == nil || d.pod.hasAgent() || d.volume.Renewed || d.memory.wal != chroma.WALStays {
 		return found
 	}
 	facts := finding.Facts{"agent-image": without.Refused}
-	facts.Set(finding.AgentOff, a.settings.Agent.Disabled)
+	facts.Set(finding.AgentOff, d.settings.Agent.Disabled)
 	return finding.Finding{Reason: finding.LeftInWAL, Detail: without.Message, Facts: facts}
 }
