@@ -167,7 +167,9 @@ func TestLostPVCStaysLostAfterUpgrade(t *testing.T) {
 					t.Errorf("status.pvcUID: want %q, got %q", lost, got)
 				}
 
-				must(t, r.Annotate(r.key.GVK, r.key.Namespace, r.key.Name, chroma.AnnotationAcceptPVC, "new/"+lost))
+				if err := r.Annotate(r.key.GVK, r.key.Namespace, r.key.Name, chroma.AnnotationAcceptPVC, "new/"+lost); err != nil {
+					t.Fatal(err)
+				}
 				r.settle()
 				pvc := r.get("v1", "PersistentVolumeClaim", "lost-1")
 				if pvc == nil || r.get("v1", "Pod", "lost-1") == nil {
