@@ -36,7 +36,8 @@ func runRelease(t *testing.T, server *fixture.Server, release, line string, chan
 }
 
 func TestOlderFunctionIsRefused(t *testing.T) {
-	const refusal = `error: the installed function v0.1.0 is older than this plugin v0.2.0, so nothing was changed. Upgrade the function first, or use the plugin v0.1.0.
+	const refusal = `error: the installed function v0.1.0 is older than this plugin v0.2.0, so nothing was changed. ` +
+		`Upgrade the function first, or use the plugin v0.1.0.
 If Helm has installed the function, use helm upgrade. Otherwise, add the options of your installation to this command:
   kubectl chroma install --version v0.2.0 --apply
 `
