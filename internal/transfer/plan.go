@@ -203,7 +203,7 @@ func (p *Plan) readBacklogs(ctx context.Context) {
 func (p *Plan) Report() Report {
 	report := Report{
 		Tenants: []string{}, AllTenants: p.catalog.AllTenants, Gaps: p.catalog.Gaps, Collections: []CollectionReport{},
-		Refusals: p.refusals, Late: p.late, Revision: Revision, Applied: p.applied,
+		Refusals: p.refusals, Late: p.late, Applied: p.applied,
 	}
 	for _, database := range p.catalog.Databases {
 		report.Tenants = append(report.Tenants, database.Tenant)

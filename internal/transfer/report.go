@@ -9,9 +9,6 @@ import (
 	"github.com/function-chroma/function-chroma/internal/words"
 )
 
-// Revision tells the plugin what the engine of a Job proves. Before 1, it checked neither the sum nor searches.
-const Revision = 1
-
 // A Report says what a comparison has found, and what was done about it.
 type Report struct {
 	// Tenants are those of the source that were read. AllTenants says that it has no others.
@@ -26,8 +23,6 @@ type Report struct {
 	Late []string `json:"late,omitempty"`
 	// Notes are the warnings that belong to no collection.
 	Notes []string `json:"notes,omitempty"`
-	// Revision is that of the engine.
-	Revision int `json:"revision"`
 	// Applied is false if nothing was written on purpose.
 	Applied bool `json:"applied"`
 }

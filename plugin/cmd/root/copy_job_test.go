@@ -18,7 +18,7 @@ import (
 func logOfCopy(applied bool, one transfer.CollectionReport) string {
 	one.Source = transfer.Path{Tenant: transfer.DefaultTenant, Database: transfer.DefaultDatabase, Name: "books"}
 	one.Target = one.Source
-	line, _ := json.Marshal(transfer.Report{Tenants: []string{transfer.DefaultTenant}, Collections: []transfer.CollectionReport{one}, Applied: applied, Revision: transfer.Revision})
+	line, _ := json.Marshal(transfer.Report{Tenants: []string{transfer.DefaultTenant}, Collections: []transfer.CollectionReport{one}, Applied: applied})
 	return "comparing books: 0 of 2000 records\n" + string(line) + "\n"
 }
 
