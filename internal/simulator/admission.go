@@ -2,6 +2,7 @@ package simulator
 
 import (
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // admit is the admission of the API server.
@@ -17,7 +18,7 @@ func (c *Cluster) admit(r *store.Request) error {
 	if r.Before != nil || r.Key.Namespace == "" {
 		return nil
 	}
-	class := store.Text(r.Object, "spec", "priorityClassName")
+	class := untyped.Text(r.Object, "spec", "priorityClassName")
 	if r.Key.GVK == kindPod() && class != "" && c.Get(store.Kind("scheduling.k8s.io/v1", "PriorityClass"), "", class) == nil {
 		return store.NewForbidden(r.Key, "no PriorityClass with name %s was found", class)
 	}
@@ -31,7 +32,7 @@ func (c *Cluster) admit(r *store.Request) error {
 		return c.admitWithinQuotas(r)
 	}
 	// Only for composed Pods: a preview of workloads can lack their ServiceAccounts.
-	account := store.Text(r.Object, "spec", "serviceAccountName")
+	account := untyped.Text(r.Object, "spec", "serviceAccountName")
 	if r.Actor == ActorCrossplane && account != "" && account != "default" && c.Get(store.Kind("v1", "ServiceAccount"), r.Key.Namespace, account) == nil {
 		return store.NewForbidden(r.Key, "error looking up service account %s/%s: serviceaccount %q not found", r.Key.Namespace, account, account)
 	}
@@ -40,7 +41,7 @@ func (c *Cluster) admit(r *store.Request) error {
 
 // admitPVC gives a new PVC the default class, and refuses to let one grow whose class does not allow it.
 func (c *Cluster) admitPVC(r *store.Request) error {
-	spec := store.At[map[string]any](r.Object, "spec")
+	spec := untyped.At[map[string]any](r.Object, "spec")
 	if r.Before == nil {
 		for _, class := range c.store.List(kindStorageClass(), "") {
 			isDefault := class.GetAnnotations()["storageclass.kubernetes.io/is-default-class"] == "true"
@@ -51,10 +52,10 @@ func (c *Cluster) admitPVC(r *store.Request) error {
 		return nil
 	}
 	size := []string{"spec", "resources", "requests", "storage"}
-	if store.Text(r.Before, "status", "phase") != phaseBound || store.Text(r.Before, size...) == store.Text(r.Object, size...) {
+	if untyped.Text(r.Before, "status", "phase") != phaseBound || untyped.Text(r.Before, size...) == untyped.Text(r.Object, size...) {
 		return nil
 	}
-	if class := c.Get(kindStorageClass(), "", store.Text(r.Before, "spec", "storageClassName")); !store.At[bool](class, "allowVolumeExpansion") {
+	if class := c.Get(kindStorageClass(), "", untyped.Text(r.Before, "spec", "storageClassName")); !untyped.At[bool](class, "allowVolumeExpansion") {
 		return store.NewForbidden(r.Key, "only dynamically provisioned pvc can be resized and the storageclass that provisions the pvc must support resize")
 	}
 	return nil

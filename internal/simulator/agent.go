@@ -12,14 +12,14 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/report"
-	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/internal/versions"
 )
 
 // runAgent plays the commands restore and prepare of the agent: it returns the exit code and the termination message. It judges with the
 // agent's own rules. Other init containers do nothing.
 func (c *kubelet) runAgent(pod *unstructured.Unstructured, pvcs, written []string) (code int32, message string) {
-	needsData := store.Text(pod, "metadata", "annotations", chroma.AnnotationNeedsData) != ""
+	needsData := untyped.Text(pod, "metadata", "annotations", chroma.AnnotationNeedsData) != ""
 	switch {
 	case len(pvcs) == 0:
 		return 0, ""

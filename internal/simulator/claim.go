@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 const (
@@ -57,7 +58,7 @@ func (r *claimed) reconcile() error {
 	}
 	r.copyStatus(xr)
 	r.mark(synced())
-	for _, kind := range store.At[[]any](xr, "status", fieldClaimConditions) {
+	for _, kind := range untyped.At[[]any](xr, "status", fieldClaimConditions) {
 		name, _ := kind.(string)
 		status, reason, message := Condition(xr, name)
 		r.mark(condition{kind: name, status: cmp.Or(status, statusUnknown), reason: reason, message: message})
@@ -73,7 +74,7 @@ func (r *claimed) reconcile() error {
 
 // composite resource of the claim. Its name is empty when the claim has none yet.
 func (r *claimed) composite() store.Key {
-	return store.Key{GVK: r.kind.Kind, Name: store.Text(r.object, "spec", "resourceRef", "name")}
+	return store.Key{GVK: r.kind.Kind, Name: untyped.Text(r.object, "spec", "resourceRef", "name")}
 }
 
 // finalize deletes the composite resource in the background, and lets the claim go at once.
@@ -89,7 +90,7 @@ func (r *claimed) finalize() error {
 
 // sync writes the composite resource. It has the spec, the labels and the annotations of the claim.
 func (r *claimed) sync() (*unstructured.Unstructured, error) {
-	spec := store.At[map[string]any](r.object, "spec")
+	spec := untyped.At[map[string]any](r.object, "spec")
 	if spec == nil {
 		spec = map[string]any{}
 		r.object.Object["spec"] = spec
@@ -99,13 +100,13 @@ func (r *claimed) sync() (*unstructured.Unstructured, error) {
 			"apiVersion": r.kind.Kind.GroupVersion().String(), "kind": r.kind.Kind.Kind, "name": fmt.Sprintf("%s-%05x", r.key.Name, r.cluster.random.Int64N(1<<20)),
 		}
 	}
-	if selected := store.At[map[string]any](r.cluster.store.Peek(r.composite()), "spec", "compositionRef"); selected != nil && spec["compositionRef"] == nil {
+	if selected := untyped.At[map[string]any](r.cluster.store.Peek(r.composite()), "spec", "compositionRef"); selected != nil && spec["compositionRef"] == nil {
 		spec["compositionRef"] = maps.Clone(selected)
 	}
 	if err := r.update(); err != nil {
 		return nil, err
 	}
-	wanted := maps.Clone(store.At[map[string]any](r.object, "spec"))
+	wanted := maps.Clone(untyped.At[map[string]any](r.object, "spec"))
 	for _, field := range []string{"resourceRef", "compositeDeletePolicy", "compositionRevisionRef", "writeConnectionSecretToRef"} {
 		delete(wanted, field)
 	}
@@ -131,11 +132,11 @@ func withoutKubernetes(values map[string]string) map[string]string {
 // copyStatus of the composite resource. The claim keeps its own conditions.
 func (r *claimed) copyStatus(xr *unstructured.Unstructured) {
 	status := map[string]any{}
-	maps.Copy(status, store.At[map[string]any](xr, "status"))
+	maps.Copy(status, untyped.At[map[string]any](xr, "status"))
 	for _, field := range []string{"conditions", fieldClaimConditions, "connectionDetails"} {
 		delete(status, field)
 	}
-	if conditions := store.At[[]any](r.object, "status", "conditions"); conditions != nil {
+	if conditions := untyped.At[[]any](r.object, "status", "conditions"); conditions != nil {
 		status["conditions"] = conditions
 	}
 	r.object.Object["status"] = status

@@ -12,6 +12,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 func kindXServer() schema.GroupVersionKind {
@@ -54,7 +55,7 @@ func TestClaimBackedKind(t *testing.T) {
 	if diff := cmp.Diff(map[string]string{"allow": "true"}, xr.GetAnnotations()); diff != "" {
 		t.Errorf("annotations of the claim reach the composite resource, but for kubectl's own: -want, +got:\n%s", diff)
 	}
-	if got := conditionLine(claim, "Ready") + ", " + conditionLine(claim, "ServerReady") + ", " + store.Text(claim, "status", "image"); got != "True Available, True PodReady, "+newer {
+	if got := conditionLine(claim, "Ready") + ", " + conditionLine(claim, "ServerReady") + ", " + untyped.Text(claim, "status", "image"); got != "True Available, True PodReady, "+newer {
 		t.Errorf("conditions and status flow to the claim, got %s", got)
 	}
 	if pod := podIn(c); pod == nil || metav1.GetControllerOf(pod).Name != xr.GetName() || pod.GetLabels()["crossplane.io/claim-name"] != "demo" {

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // desired is one composed resource as Crossplane applies it.
@@ -46,7 +47,7 @@ func (r *reconciliation) compose(observed composed, response *fnv1.RunFunctionRe
 	}
 	r.track(all, response.GetRequirements())
 	r.report(response, all, unsynced)
-	if store.Same(r.observed.Object["status"], r.object.Object["status"]) {
+	if untyped.Same(r.observed.Object["status"], r.object.Object["status"]) {
 		return nil
 	}
 	return r.updateStatus()
@@ -137,7 +138,7 @@ func (r *reconciliation) refer(all []desired) error {
 	}
 	// The schema of the references has no uid. So each reconciliation changes the composite resource again: a hot loop.
 	pruned := stored.DeepCopy()
-	for reference := range store.Items(pruned, path...) {
+	for reference := range untyped.Items(pruned, path...) {
 		delete(reference, "uid")
 	}
 	_, err = r.cluster.store.Update(pruned, by)

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // What Crossplane writes on composite resources.
@@ -34,7 +35,7 @@ func (c *Composite) field(name string) []string {
 // references of a composite resource to what it composes.
 func (c *Composite) references(xr *unstructured.Unstructured) []store.Key {
 	var keys []store.Key
-	for reference := range store.Items(xr, c.field("resourceRefs")...) {
+	for reference := range untyped.Items(xr, c.field("resourceRefs")...) {
 		keys = append(keys, keyOfReference(reference, xr.GetNamespace()))
 	}
 	return keys
@@ -51,7 +52,7 @@ func keyOfReference(reference map[string]any, namespace string) store.Key {
 
 // claimOf a composite resource, if there is one.
 func (c *Composite) claimOf(xr *unstructured.Unstructured) (claim store.Key, claimed bool) {
-	reference := store.At[map[string]any](xr, "spec", "claimRef")
+	reference := untyped.At[map[string]any](xr, "spec", "claimRef")
 	return keyOfReference(reference, ""), reference != nil
 }
 
@@ -108,7 +109,7 @@ func (r *reconciliation) prepare() error {
 	composition := r.key.Resource().String()
 	for _, reference := range []struct{ field, name string }{{"compositionRef", composition}, {"compositionRevisionRef", composition + "-0000001"}} {
 		path := r.kind.field(reference.field)
-		if store.At[map[string]any](r.object, path...) != nil {
+		if untyped.At[map[string]any](r.object, path...) != nil {
 			continue
 		}
 		_ = unstructured.SetNestedField(r.object.Object, reference.name, append(path, "name")...)
@@ -162,7 +163,7 @@ func (r *reconciliation) end(err error) {
 		message = "cannot compose resources: some resources were invalid, check events"
 	}
 	r.mark(notSynced(message))
-	for existing := range store.Items(r.object, "status", "conditions") {
+	for existing := range untyped.Items(r.object, "status", "conditions") {
 		if kind := typeOf(existing); !crossplanesOwn(kind) && !slices.Contains(r.given, kind) {
 			r.mark(condition{kind: kind, status: statusUnknown, reason: "FatalError", message: "A fatal error occurred before the status of this condition could be determined."})
 		}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 func TestComposition(t *testing.T) {
@@ -102,7 +103,7 @@ func TestComposition(t *testing.T) {
 				f.change = func(_ *fnv1.RunFunctionRequest, r *fnv1.RunFunctionResponse) { r.Desired.Composite = nil }
 				generation := xrOf(c).GetGeneration()
 				c.Advance(2 * time.Minute)
-				if got := store.Text(xrOf(c), "status", "image"); got != "" {
+				if got := untyped.Text(xrOf(c), "status", "image"); got != "" {
 					t.Errorf("status.image: got %s", got)
 				}
 				if got := xrOf(c).GetGeneration(); got != generation {
@@ -132,7 +133,7 @@ func TestComposition(t *testing.T) {
 				must(t, c.Apply(object(store.Kind("v1", "ConfigMap"), simulator.Namespace, "demo-config", map[string]any{"data": map[string]any{"theirs": "1"}})))
 				applied(t, c, server("demo", newer))
 				config := c.Get(store.Kind("v1", "ConfigMap"), simulator.Namespace, "demo-config")
-				if metav1.GetControllerOf(config) == nil || store.At[any](config, "data", "theirs") != "1" || store.At[any](config, "data", "config.yaml") == nil {
+				if metav1.GetControllerOf(config) == nil || untyped.At[any](config, "data", "theirs") != "1" || untyped.At[any](config, "data", "config.yaml") == nil {
 					t.Errorf("want it controlled, with both keys, got %v", config)
 				}
 			},
@@ -171,7 +172,7 @@ func TestComposition(t *testing.T) {
 				}
 				c.SetFunctionDown(false)
 				c.Advance(30 * time.Second)
-				if got := store.Text(xrOf(c), "status", "image"); got != newer {
+				if got := untyped.Text(xrOf(c), "status", "image"); got != newer {
 					t.Errorf("status.image after the function is back: got %s", got)
 				}
 			},

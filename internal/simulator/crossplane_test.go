@@ -12,6 +12,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/test/support/faults"
 )
 
@@ -143,7 +144,7 @@ func TestRefusedWrites(t *testing.T) {
 				c.reconcile(key)
 			}
 			xr := xrOf(c)
-			got := want{synced: conditionLine(xr, "Synced"), ready: conditionLine(xr, "Ready"), custom: conditionLine(xr, "ServerReady"), image: store.Text(xr, "status", "image")}
+			got := want{synced: conditionLine(xr, "Synced"), ready: conditionLine(xr, "Ready"), custom: conditionLine(xr, "ServerReady"), image: untyped.Text(xr, "status", "image")}
 			for _, e := range c.Events() {
 				if e.Type == simulator.EventWarning && e.Reason == "ComposeResources" {
 					got.event = e.Message
@@ -258,7 +259,7 @@ func TestReconciliationWritesInOrder(t *testing.T) {
 	if len(got) < 3 || last.Writes[2].Key.GVK != kindServer() || last.Writes[2].Subresource != "" {
 		t.Errorf("the references are written third, got %v", got)
 	}
-	if strings.Contains(fmt.Sprint(store.At[any](xrOf(c), "spec", "crossplane", "resourceRefs")), "demo-1") {
+	if strings.Contains(fmt.Sprint(untyped.At[any](xrOf(c), "spec", "crossplane", "resourceRefs")), "demo-1") {
 		t.Error("the Pod must be out of the references")
 	}
 	f.calls = nil

@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // draft is a controller's copy of an object. It can have conditions that are not written yet.
@@ -123,7 +124,7 @@ func setCondition(object *unstructured.Unstructured, now time.Time, c condition)
 		set["observedGeneration"] = c.generation
 	}
 	// The list may be shared with a stored object.
-	conditions := slices.Clone(store.At[[]any](object, "status", "conditions"))
+	conditions := slices.Clone(untyped.At[[]any](object, "status", "conditions"))
 	at := slices.IndexFunc(conditions, func(existing any) bool { return typeOf(existing) == c.kind })
 	switch {
 	case at < 0:
@@ -150,7 +151,7 @@ func saysTheSame(existing any, c condition) bool {
 
 // Condition is the status, reason and message of one of the object's conditions. All are empty when it is absent.
 func Condition(object *unstructured.Unstructured, kind string) (status, reason, message string) {
-	for condition := range store.Items(object, "status", "conditions") {
+	for condition := range untyped.Items(object, "status", "conditions") {
 		if condition["type"] == kind {
 			status, _ = condition["status"].(string)
 			reason, _ = condition["reason"].(string)

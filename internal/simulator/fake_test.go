@@ -13,6 +13,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/test/support/faults"
 )
 
@@ -51,10 +52,10 @@ func object(kind schema.GroupVersionKind, namespace, name string, content map[st
 
 func deleting(o *unstructured.Unstructured) bool { return o != nil && o.GetDeletionTimestamp() != nil }
 
-func uidOf(o *unstructured.Unstructured) string { return store.Text(o, "metadata", "uid") }
+func uidOf(o *unstructured.Unstructured) string { return untyped.Text(o, "metadata", "uid") }
 
 func imageOf(pod *unstructured.Unstructured) string {
-	for container := range store.Items(pod, "spec", "containers") {
+	for container := range untyped.Items(pod, "spec", "containers") {
 		image, _ := container["image"].(string)
 		return image
 	}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 const (
@@ -55,7 +56,7 @@ func (r *reconciliation) observe() (composed, error) {
 		if o == nil || (metav1.GetControllerOfNoCopy(o) != nil && !metav1.IsControlledBy(o, r.object)) {
 			continue
 		}
-		role := store.Text(o, "metadata", "annotations", annotationRole)
+		role := untyped.Text(o, "metadata", "annotations", annotationRole)
 		if role == "" {
 			return nil, fmt.Errorf("cannot get existing composed resources: encountered composed resource without required %q annotation", annotationRole)
 		}
@@ -67,7 +68,7 @@ func (r *reconciliation) observe() (composed, error) {
 func (r *reconciliation) request(observed composed) (*fnv1.RunFunctionRequest, error) {
 	// The function sees the conditions of this reconciliation too, such as Responsive.
 	seen := r.object
-	if store.Same(r.object.Object, r.observed.Object) {
+	if untyped.Same(r.object.Object, r.observed.Object) {
 		seen = r.observed
 	}
 	xr, err := r.cluster.store.Message(seen)
@@ -199,7 +200,7 @@ func (c *Cluster) Find(wanted reconcile.Requirement) []*unstructured.Unstructure
 
 // IsComposed says whether Crossplane has composed an object.
 func IsComposed(object *unstructured.Unstructured) bool {
-	return store.Text(object, "metadata", "annotations", annotationRole) != ""
+	return untyped.Text(object, "metadata", "annotations", annotationRole) != ""
 }
 
 // require returns the answer to a selector.

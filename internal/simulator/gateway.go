@@ -8,6 +8,7 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 func isGateway(workload *unstructured.Unstructured) bool {
@@ -26,7 +27,7 @@ func (c *Cluster) reachesServer(gateway *unstructured.Unstructured) bool {
 	// The frontends of a distributed Chroma can be a Deployment without simulated Pods.
 	hasFrontend := slices.ContainsFunc(c.store.List(kindDeployment(), gateway.GetNamespace()), func(o *unstructured.Unstructured) bool {
 		ofPods, _, _ := unstructured.NestedStringMap(o.Object, "spec", "template", "metadata", "labels")
-		return store.At[int64](o, "status", "readyReplicas") > 0 && selector.Matches(labels.Set(ofPods))
+		return untyped.At[int64](o, "status", "readyReplicas") > 0 && selector.Matches(labels.Set(ofPods))
 	})
 	return selects(gateway) || hasFrontend || slices.ContainsFunc(c.store.List(kindPod(), gateway.GetNamespace()), func(pod *unstructured.Unstructured) bool {
 		ready, _, _ := Condition(pod, conditionReady)
@@ -36,7 +37,7 @@ func (c *Cluster) reachesServer(gateway *unstructured.Unstructured) bool {
 
 // wakeGateway of the Chroma that a changed Pod, Service or frontend belongs to.
 func (c *Cluster) wakeGateway(change store.Change) {
-	name := store.Text(change.After, "metadata", "labels", chroma.LabelChroma)
+	name := untyped.Text(change.After, "metadata", "labels", chroma.LabelChroma)
 	if key := (store.Key{GVK: kindDeployment(), Namespace: change.Key.Namespace, Name: chroma.GatewayName(name)}); name != "" && c.store.Peek(key) != nil {
 		c.Wake(ActorWorkloads, key)
 	}

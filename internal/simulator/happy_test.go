@@ -6,7 +6,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/internal/simulator"
-	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 func TestHappyPath(t *testing.T) {
@@ -26,7 +26,7 @@ func TestHappyPath(t *testing.T) {
 	if status, _, _ := simulator.Condition(pod, "Ready"); status != "True" {
 		t.Errorf("the Pod is not ready: %v", pod)
 	}
-	if diff := cmp.Diff("Bound", store.Text(c.Get(kindPVC(), simulator.Namespace, "demo-1"), "status", "phase")); diff != "" {
+	if diff := cmp.Diff("Bound", untyped.Text(c.Get(kindPVC(), simulator.Namespace, "demo-1"), "status", "phase")); diff != "" {
 		t.Errorf("phase of the PVC: -want, +got:\n%s", diff)
 	}
 	volume := c.Volume(c.Get(kindPVC(), simulator.Namespace, "demo-1").GetUID())

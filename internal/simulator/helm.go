@@ -11,6 +11,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/shared/protocol"
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // The helmOperator installs the chart of each ValdRelease.
@@ -72,7 +73,7 @@ func (c helmOperator) installComponent(of component) {
 	if scaled := c.draftOf(workload, ActorHelm, managerHelm); of.Kind == kindDaemonSet {
 		scaled.object.Object["status"] = map[string]any{"desiredNumberScheduled": int64(1), "numberReady": int64(1)}
 		_ = scaled.updateStatus()
-	} else if store.At[int64](workload, "spec", "replicas") != of.Replicas {
+	} else if untyped.At[int64](workload, "spec", "replicas") != of.Replicas {
 		_ = unstructured.SetNestedField(scaled.object.Object, of.Replicas, "spec", "replicas")
 		_ = scaled.update()
 	}
@@ -97,7 +98,7 @@ func (m *managed) remoteName() string {
 	}
 	for _, other := range m.cluster.store.List(kindObject(), m.key.Namespace) {
 		release := store.KeyOf(protocol.Manifest(other))
-		if release.GVK != kindValdRelease() || store.Text(other, "spec", "providerConfigRef", "name") != m.providerConfig().Name {
+		if release.GVK != kindValdRelease() || untyped.Text(other, "spec", "providerConfigRef", "name") != m.providerConfig().Name {
 			continue
 		}
 		if workload := (helmOperator{m.cluster}).workloadOf(release, m.manifest.GetKind(), m.manifest.GetName()); workload != nil {

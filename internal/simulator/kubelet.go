@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // The kubelet runs the containers of all nodes.
@@ -69,7 +70,7 @@ type attempts struct {
 func (c *kubelet) runPod(key store.Key) {
 	pod := c.store.Peek(key)
 	c.killRemoved(key, uidOf(pod))
-	node := store.Text(pod, "spec", "nodeName")
+	node := untyped.Text(pod, "spec", "nodeName")
 	if node == "" || c.Faults.Lost(node) {
 		return
 	}
@@ -116,7 +117,7 @@ func (c *kubelet) killRemoved(key store.Key, current string) {
 }
 
 func firstContainer(pod *unstructured.Unstructured) (image, name string) {
-	for container := range store.Items(pod, "spec", "containers") {
+	for container := range untyped.Items(pod, "spec", "containers") {
 		image, _ = container["image"].(string)
 		name, _ = container["name"].(string)
 		break
@@ -181,8 +182,8 @@ func (c *kubelet) backOff(pod store.Key, of *attempts) {
 func (c *kubelet) mount(pod *unstructured.Unstructured) (uids []string, mounted bool) {
 	for _, name := range pvcNames(pod) {
 		pvc := c.Get(kindPVC(), pod.GetNamespace(), name)
-		elsewhere := func(o Opening) bool { return o.Node != store.Text(pod, "spec", "nodeName") }
-		if pvc == nil || deleting(pvc) || store.Text(pvc, "status", "phase") != phaseBound || slices.ContainsFunc(c.volumes[uidOf(pvc)].Running(), elsewhere) {
+		elsewhere := func(o Opening) bool { return o.Node != untyped.Text(pod, "spec", "nodeName") }
+		if pvc == nil || deleting(pvc) || untyped.Text(pvc, "status", "phase") != phaseBound || slices.ContainsFunc(c.volumes[uidOf(pvc)].Running(), elsewhere) {
 			return nil, false
 		}
 		uids = append(uids, uidOf(pvc))
@@ -226,7 +227,7 @@ func (c *kubelet) exit(pod *unstructured.Unstructured, k *container, fault Image
 	}
 	c.stop(k, fault.ExitCode, reason)
 	k.State.Terminated.Message = message
-	if policy := store.Text(pod, "spec", "restartPolicy"); policy == "Never" || (policy == "OnFailure" && fault.ExitCode == 0) {
+	if policy := untyped.Text(pod, "spec", "restartPolicy"); policy == "Never" || (policy == "OnFailure" && fault.ExitCode == 0) {
 		c.reportPod(pod, k, phase, nil)
 		return
 	}
@@ -252,7 +253,7 @@ func (c *kubelet) stop(k *container, code int64, reason string) {
 
 // terminate a Pod that is being deleted: SIGTERM, SIGKILL at the end of the grace period, then the Pod is removed.
 func (c *kubelet) terminate(pod *unstructured.Unstructured, k *container) {
-	grace := time.Duration(store.At[int64](pod, "metadata", "deletionGracePeriodSeconds")) * time.Second
+	grace := time.Duration(untyped.At[int64](pod, "metadata", "deletionGracePeriodSeconds")) * time.Second
 	if k.stopping.IsZero() {
 		last := sandboxTime
 		switch {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -19,11 +20,11 @@ func podIn(c *cluster) *unstructured.Unstructured {
 
 // state of the Pod's container: the reason it waits for, or of its last end.
 func state(c *cluster) string {
-	for _, o := range store.At[[]any](podIn(c), "status", "containerStatuses") {
+	for _, o := range untyped.At[[]any](podIn(c), "status", "containerStatuses") {
 		report := &unstructured.Unstructured{Object: o.(map[string]any)}
-		return store.Text(podIn(c), "status", "phase") + " " + store.Text(report, "state", "waiting", "reason") + " " + store.Text(report, "lastState", "terminated", "reason")
+		return untyped.Text(podIn(c), "status", "phase") + " " + untyped.Text(report, "state", "waiting", "reason") + " " + untyped.Text(report, "lastState", "terminated", "reason")
 	}
-	return store.Text(podIn(c), "status", "phase") + "  " + store.Text(podIn(c), "status", "reason")
+	return untyped.Text(podIn(c), "status", "phase") + "  " + untyped.Text(podIn(c), "status", "reason")
 }
 
 func TestPodStates(t *testing.T) {
@@ -81,7 +82,7 @@ func TestUnschedulable(t *testing.T) {
 	if status, reason, _ := simulator.Condition(podIn(c), "PodScheduled"); status != "False" || reason != "Unschedulable" {
 		t.Errorf("PodScheduled: got %s %s", status, reason)
 	}
-	if got := store.Text(c.Get(kindPVC(), simulator.Namespace, "demo-1"), "status", "phase"); got != "Pending" {
+	if got := untyped.Text(c.Get(kindPVC(), simulator.Namespace, "demo-1"), "status", "phase"); got != "Pending" {
 		t.Errorf("a PVC waits for its first consumer, got %s", got)
 	}
 	c.SetUnschedulable(false)
@@ -128,7 +129,7 @@ func TestNodeLost(t *testing.T) {
 		f.change = withoutPod
 		must(t, c.Annotate(kindServer(), simulator.Namespace, "demo", "look", "again"))
 		c.Advance(2 * time.Minute)
-		if podIn(c) == nil || !deleting(podIn(c)) || store.Text(podIn(c), "status", "phase") != "Running" {
+		if podIn(c) == nil || !deleting(podIn(c)) || untyped.Text(podIn(c), "status", "phase") != "Running" {
 			t.Fatalf("past its grace period the Pod must stay Terminating and Running, got %v", podIn(c))
 		}
 		if status, _, _ := simulator.Condition(c.Get(kindNode(), "", "node-1"), "Ready"); status != "Unknown" {
@@ -157,7 +158,7 @@ func TestNodeLost(t *testing.T) {
 		f.change = nil
 		must(t, c.Annotate(kindServer(), simulator.Namespace, "demo", "look", "once more"))
 		c.Advance(5 * time.Second)
-		if got := store.Text(podIn(c), "spec", "nodeName") + " " + state(c); got != "node-2 Running  " {
+		if got := untyped.Text(podIn(c), "spec", "nodeName") + " " + state(c); got != "node-2 Running  " {
 			t.Errorf("want the new Pod on the other Node, got %s", got)
 		}
 	})
@@ -207,7 +208,7 @@ func TestRestoredSnapshot(t *testing.T) {
 	pvc := c.Get(kindPVC(), simulator.Namespace, "demo-1").GetUID()
 	c.Restore(snapshot)
 	settled(t, c)
-	if c.Get(kindServer(), simulator.Namespace, "other") != nil || store.Text(xrOf(c), "status", "image") != older {
+	if c.Get(kindServer(), simulator.Namespace, "other") != nil || untyped.Text(xrOf(c), "status", "image") != older {
 		t.Errorf("want the older state, got %v", xrOf(c))
 	}
 	v := c.Volume(pvc)

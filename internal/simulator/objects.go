@@ -6,6 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // Kinds that the controllers know.
@@ -46,10 +47,10 @@ func object(kind schema.GroupVersionKind, namespace, name string, content map[st
 }
 
 func deleting(object *unstructured.Unstructured) bool {
-	return store.Text(object, "metadata", "deletionTimestamp") != ""
+	return untyped.Text(object, "metadata", "deletionTimestamp") != ""
 }
 
-func uidOf(object *unstructured.Unstructured) string { return store.Text(object, "metadata", "uid") }
+func uidOf(object *unstructured.Unstructured) string { return untyped.Text(object, "metadata", "uid") }
 
 // statusOf an object that is not shared. It is made when there is none.
 func statusOf(object *unstructured.Unstructured) map[string]any {
@@ -64,7 +65,7 @@ func statusOf(object *unstructured.Unstructured) map[string]any {
 // pvcNames that a Pod mounts.
 func pvcNames(pod *unstructured.Unstructured) []string {
 	var names []string
-	for volume := range store.Items(pod, "spec", "volumes") {
+	for volume := range untyped.Items(pod, "spec", "volumes") {
 		source, _ := volume["persistentVolumeClaim"].(map[string]any)
 		if name, ok := source["claimName"].(string); ok {
 			names = append(names, name)

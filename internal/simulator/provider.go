@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 const (
@@ -78,7 +79,7 @@ func (m *managed) reconcile() error {
 	if config := m.providerConfig(); m.cluster.store.Peek(config) == nil {
 		return failure(fmt.Sprintf("connect failed: cannot get provider config: %s %q not found", config.GVK.GroupKind(), config.Name))
 	}
-	m.manifest = (&unstructured.Unstructured{Object: store.At[map[string]any](m.object, "spec", "forProvider", "manifest")}).DeepCopy()
+	m.manifest = (&unstructured.Unstructured{Object: untyped.At[map[string]any](m.object, "spec", "forProvider", "manifest")}).DeepCopy()
 	m.manifest.SetName(m.remoteName())
 	external := m.cluster.store.Peek(store.KeyOf(m.manifest))
 	switch {
@@ -92,13 +93,13 @@ func (m *managed) reconcile() error {
 
 // may says whether the management policies allow an action. No policies allow everything.
 func (m *managed) may(action string) bool {
-	policies := store.At[[]any](m.object, "spec", "managementPolicies")
+	policies := untyped.At[[]any](m.object, "spec", "managementPolicies")
 	return len(policies) == 0 || slices.Contains(policies, any("*")) || slices.Contains(policies, any(action))
 }
 
 func (m *managed) providerConfig() store.Key {
-	name := cmp.Or(store.Text(m.object, "spec", "providerConfigRef", "name"), "default")
-	if kind := store.Text(m.object, "spec", "providerConfigRef", "kind"); kind == "ClusterProviderConfig" {
+	name := cmp.Or(untyped.Text(m.object, "spec", "providerConfigRef", "name"), "default")
+	if kind := untyped.Text(m.object, "spec", "providerConfigRef", "kind"); kind == "ClusterProviderConfig" {
 		return store.Key{GVK: kindProviderConfig(kind), Name: name}
 	}
 	return store.Key{GVK: kindProviderConfig("ProviderConfig"), Namespace: m.key.Namespace, Name: name}

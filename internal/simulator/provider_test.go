@@ -13,6 +13,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // objectFor is an Object for a PVC, as a user would apply it.
@@ -53,7 +54,7 @@ func bound(t *testing.T, c *cluster) {
 	t.Helper()
 	must(t, c.Annotate(kindPVC(), simulator.Namespace, "k9-pvc", "volume.kubernetes.io/selected-node", "node-1"))
 	settled(t, c)
-	if got := store.Text(pvc(c), "status", "phase"); got != "Bound" {
+	if got := untyped.Text(pvc(c), "status", "phase"); got != "Bound" {
 		t.Fatalf("phase: got %s", got)
 	}
 }
@@ -68,7 +69,7 @@ func TestProviderKubernetes(t *testing.T) {
 			run: func(t *testing.T, c *cluster) {
 				t.Helper()
 				applied(t, c, objectFor("k9", withoutDelete(), pvcManifest("1Gi", map[string]any{"serial": "1"}, nil)))
-				got := conditionLine(obj(c), "Ready") + ", " + conditionLine(obj(c), "Synced") + ", " + store.Text(obj(c), "status", "atProvider", "manifest", "metadata", "uid")
+				got := conditionLine(obj(c), "Ready") + ", " + conditionLine(obj(c), "Synced") + ", " + untyped.Text(obj(c), "status", "atProvider", "manifest", "metadata", "uid")
 				if diff := cmp.Diff("True Available, True ReconcileSuccess, "+uidOf(pvc(c)), got); diff != "" {
 					t.Errorf("Object: -want, +got:\n%s", diff)
 				}
@@ -86,7 +87,7 @@ func TestProviderKubernetes(t *testing.T) {
 				applied(t, c, objectFor("k9", withoutDelete(), pvcManifest("1Gi", map[string]any{"serial": "1"}, nil)))
 				must(t, c.Apply(objectFor("k9", withoutDelete(), pvcManifest("1Gi", map[string]any{"serial": "2"}, nil))))
 				c.Advance(100 * time.Millisecond)
-				got := pvc(c).GetAnnotations()["serial"] + store.Text(obj(c), "status", "atProvider", "manifest", "metadata", "annotations", "serial")
+				got := pvc(c).GetAnnotations()["serial"] + untyped.Text(obj(c), "status", "atProvider", "manifest", "metadata", "annotations", "serial")
 				if got != "22" {
 					t.Errorf("serial on the PVC and in the status: got %s", got)
 				}
@@ -234,7 +235,7 @@ func TestProviderKubernetes(t *testing.T) {
 				applied(t, c, objectFor("k9", withoutDelete(), pvcManifest("1Gi", nil, nil)))
 				bound(t, c)
 				applied(t, c, objectFor("k9", withoutDelete(), pvcManifest("3Gi", nil, nil)))
-				if got := store.Text(pvc(c), "status", "capacity", "storage"); got != "3Gi" {
+				if got := untyped.Text(pvc(c), "status", "capacity", "storage"); got != "3Gi" {
 					t.Errorf("capacity: got %s", got)
 				}
 			},

@@ -9,6 +9,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/function/shared/admission"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 func kindQuota() schema.GroupVersionKind      { return store.Kind("v1", "ResourceQuota") }
@@ -26,7 +27,7 @@ func (c *Cluster) admitPod(r *store.Request) error {
 	}
 	for field, containers := range map[string][]corev1.Container{"initContainers": pod.Spec.InitContainers, "containers": pod.Spec.Containers} {
 		index := 0
-		for container := range store.Items(r.Object, "spec", field) {
+		for container := range untyped.Items(r.Object, "spec", field) {
 			resources, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&containers[index].Resources)
 			if err != nil {
 				return store.NewInvalid(r.Key, "%s", err)
@@ -44,7 +45,7 @@ func (c *Cluster) admitPod(r *store.Request) error {
 func (c *Cluster) admitWithinQuotas(r *store.Request) error {
 	counted := r.Key.Resource().String()
 	for _, quota := range c.store.List(kindQuota(), r.Key.Namespace) {
-		hard, limited := store.At[map[string]any](quota, "spec", "hard")[counted].(string)
+		hard, limited := untyped.At[map[string]any](quota, "spec", "hard")[counted].(string)
 		limit, err := resource.ParseQuantity(hard)
 		used := int64(len(c.store.List(r.Key.GVK, r.Key.Namespace)))
 		if limited && err == nil && used >= limit.Value() {

@@ -12,6 +12,7 @@ import (
 	fnv1 "github.com/crossplane/function-sdk-go/proto/v1"
 
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // Reconciliation of a composite resource by Crossplane.
@@ -47,7 +48,7 @@ type Write struct {
 
 // Role of the composed resource, empty for the composite resource.
 func (w Write) Role() string {
-	return store.Text(cmp.Or(w.After, w.Before), "metadata", "annotations", annotationRole)
+	return untyped.Text(cmp.Or(w.After, w.Before), "metadata", "annotations", annotationRole)
 }
 
 // Differences between the object before and after the write, in order of paths. There are none for what was created or
@@ -110,7 +111,7 @@ func inline(value any) string {
 }
 
 func compare(path string, before, after any) []Difference {
-	if slices.Contains([]string{".metadata.managedFields", ".metadata.resourceVersion", ".metadata.generation"}, path) || store.Same(before, after) {
+	if slices.Contains([]string{".metadata.managedFields", ".metadata.resourceVersion", ".metadata.generation"}, path) || untyped.Same(before, after) {
 		return nil
 	}
 	x, isMap := before.(map[string]any)

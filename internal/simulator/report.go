@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // stepName of the one step in each pipeline.
@@ -20,7 +21,7 @@ const stepName = "compose"
 func (r *reconciliation) applyStatus(wanted *structpb.Struct) error {
 	intent := r.key.Object(fromStruct(wanted))
 	intent.SetUID(r.object.GetUID())
-	if conditions := store.At[[]any](r.object, "status", "conditions"); len(conditions) > 0 {
+	if conditions := untyped.At[[]any](r.object, "status", "conditions"); len(conditions) > 0 {
 		statusOf(intent)["conditions"] = conditions
 	}
 	stored, err := r.cluster.store.Apply(intent, store.Options{Actor: ActorCrossplane, Manager: managerComposite, Subresource: "status"})
@@ -97,7 +98,7 @@ func (r *reconciliation) takeConditions(conditions []*fnv1.Condition) {
 		status := map[fnv1.Status]string{fnv1.Status_STATUS_CONDITION_TRUE: statusTrue, fnv1.Status_STATUS_CONDITION_FALSE: statusFalse}[c.GetStatus()]
 		r.given = append(r.given, kind)
 		setCondition(r.object, r.cluster.Now(), condition{kind: kind, status: cmp.Or(status, statusUnknown), reason: c.GetReason(), message: c.GetMessage()})
-		shown := store.At[[]any](r.object, "status", fieldClaimConditions)
+		shown := untyped.At[[]any](r.object, "status", fieldClaimConditions)
 		if c.GetTarget() == fnv1.Target_TARGET_COMPOSITE_AND_CLAIM && !r.kind.Claim.Empty() && !slices.Contains(shown, any(kind)) {
 			statusOf(r.object)[fieldClaimConditions] = append(slices.Clone(shown), kind)
 		}

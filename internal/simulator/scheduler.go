@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // The scheduler gives Pods their nodes, and PVCs their volumes.
@@ -22,7 +23,7 @@ const (
 // schedule a Pod onto the first free node, once its PVCs are bound.
 func (c scheduler) schedule(key store.Key) {
 	live := c.store.Peek(key)
-	if live == nil || deleting(live) || store.Text(live, "spec", "nodeName") != "" {
+	if live == nil || deleting(live) || untyped.Text(live, "spec", "nodeName") != "" {
 		return
 	}
 	pod := c.draftOf(live, ActorScheduler, managerScheduler)
@@ -34,7 +35,7 @@ func (c scheduler) schedule(key store.Key) {
 	}
 	for _, name := range pvcNames(live) {
 		pvc := c.Get(kindPVC(), live.GetNamespace(), name)
-		if store.Text(pvc, "status", "phase") == phaseBound {
+		if untyped.Text(pvc, "status", "phase") == phaseBound {
 			continue
 		}
 		if pvc.GetAnnotations()[annotationNode] == "" {
@@ -44,7 +45,7 @@ func (c scheduler) schedule(key store.Key) {
 		}
 		return // The binder goes on.
 	}
-	store.At[map[string]any](pod.object, "spec")["nodeName"] = node
+	untyped.At[map[string]any](pod.object, "spec")["nodeName"] = node
 	if pod.update() == nil {
 		setCondition(pod.object, c.Now(), condition{kind: "PodScheduled", status: statusTrue})
 		_ = pod.updateStatus()
@@ -55,7 +56,7 @@ func (c scheduler) schedule(key store.Key) {
 func (c scheduler) freeNode() string {
 	for _, node := range c.store.List(kindNode(), "") {
 		status, _, _ := Condition(node, conditionReady)
-		if status == statusTrue && !store.At[bool](node, "spec", "unschedulable") && len(store.At[[]any](node, "spec", "taints")) == 0 {
+		if status == statusTrue && !untyped.At[bool](node, "spec", "unschedulable") && len(untyped.At[[]any](node, "spec", "taints")) == 0 {
 			return node.GetName()
 		}
 	}
@@ -74,9 +75,9 @@ func (c scheduler) unschedulable(pod *unstructured.Unstructured, node string) st
 			return fmt.Sprintf("persistentvolumeclaim %q not found", name)
 		case deleting(pvc):
 			return fmt.Sprintf("persistentvolumeclaim %q is being deleted", name)
-		case store.Text(pvc, "status", "phase") != phaseBound && c.Get(kindStorageClass(), "", store.Text(pvc, "spec", "storageClassName")) == nil:
+		case untyped.Text(pvc, "status", "phase") != phaseBound && c.Get(kindStorageClass(), "", untyped.Text(pvc, "spec", "storageClassName")) == nil:
 			return "pod has unbound immediate PersistentVolumeClaims"
-		case slices.Contains(store.At[[]any](pvc, "spec", "accessModes"), any("ReadWriteOncePod")) && c.used(pvc):
+		case slices.Contains(untyped.At[[]any](pvc, "spec", "accessModes"), any("ReadWriteOncePod")) && c.used(pvc):
 			return "1 node has pod using PersistentVolumeClaim with the same name and ReadWriteOncePod access mode."
 		}
 	}
@@ -86,13 +87,13 @@ func (c scheduler) unschedulable(pod *unstructured.Unstructured, node string) st
 // used says that a Pod mounts the PVC that is on a node and has not ended.
 func (c scheduler) used(pvc *unstructured.Unstructured) bool {
 	return slices.ContainsFunc(c.store.List(kindPod(), pvc.GetNamespace()), func(pod *unstructured.Unstructured) bool {
-		return store.Text(pod, "spec", "nodeName") != "" && !ended(pod) && slices.Contains(pvcNames(pod), pvc.GetName())
+		return untyped.Text(pod, "spec", "nodeName") != "" && !ended(pod) && slices.Contains(pvcNames(pod), pvc.GetName())
 	})
 }
 
 // ended says that a Pod is in a final phase.
 func ended(pod *unstructured.Unstructured) bool {
-	return slices.Contains([]string{phaseFailed, phaseSucceeded}, store.Text(pod, "status", "phase"))
+	return slices.Contains([]string{phaseFailed, phaseSucceeded}, untyped.Text(pod, "status", "phase"))
 }
 
 // bind a PVC to a volume once the scheduler has selected a node, resize it, and let it go when no Pod uses it.
@@ -108,18 +109,18 @@ func (c scheduler) bind(key store.Key) {
 		}
 		return
 	}
-	size := store.Text(live, "spec", "resources", "requests", "storage")
-	class := c.Get(kindStorageClass(), "", store.Text(live, "spec", "storageClassName"))
-	waits := store.Text(class, "volumeBindingMode") == "WaitForFirstConsumer" && live.GetAnnotations()[annotationNode] == ""
-	if bound := store.Text(live, "status", "phase") == phaseBound; bound && store.Text(live, "status", "capacity", "storage") == size || !bound && (class == nil || waits) {
+	size := untyped.Text(live, "spec", "resources", "requests", "storage")
+	class := c.Get(kindStorageClass(), "", untyped.Text(live, "spec", "storageClassName"))
+	waits := untyped.Text(class, "volumeBindingMode") == "WaitForFirstConsumer" && live.GetAnnotations()[annotationNode] == ""
+	if bound := untyped.Text(live, "status", "phase") == phaseBound; bound && untyped.Text(live, "status", "capacity", "storage") == size || !bound && (class == nil || waits) {
 		return
 	}
-	if spec := store.At[map[string]any](pvc.object, "spec"); spec["volumeName"] == nil {
+	if spec := untyped.At[map[string]any](pvc.object, "spec"); spec["volumeName"] == nil {
 		spec["volumeName"] = "pvc-" + uidOf(live)
 		if pvc.update() != nil {
 			return // Its change wakes the binder again.
 		}
 	}
-	pvc.object.Object["status"] = map[string]any{"phase": phaseBound, "accessModes": store.At[any](live, "spec", "accessModes"), "capacity": map[string]any{"storage": size}}
+	pvc.object.Object["status"] = map[string]any{"phase": phaseBound, "accessModes": untyped.At[any](live, "spec", "accessModes"), "capacity": map[string]any{"storage": size}}
 	_ = pvc.updateStatus()
 }

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // Field managers of kubectl's commands.
@@ -46,7 +47,7 @@ func (c *Cluster) Apply(objects ...*unstructured.Unstructured) error {
 // a field of a status that came without managed fields. It does nothing for other kinds.
 func (c *Cluster) HandOverStatus(key store.Key) error {
 	live := c.store.Peek(key)
-	status := maps.Clone(store.At[map[string]any](live, "status"))
+	status := maps.Clone(untyped.At[map[string]any](live, "status"))
 	delete(status, "conditions") // Crossplane writes them separately.
 	if c.composite(key.GVK) == nil || len(status) == 0 || deleting(live) {
 		return nil

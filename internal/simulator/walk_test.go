@@ -13,6 +13,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/test/support/faults"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -138,7 +139,7 @@ func TestRandomWalk(tb *testing.T) {
 			}
 		}
 		pod := podIn(c)
-		if got := conditionLine(xrOf(c), "Synced") + ", " + imageOf(pod) + ", " + state(c); got != "True ReconcileSuccess, "+newer+", Running  " && store.Text(pod, "status", "phase") != "Running" {
+		if got := conditionLine(xrOf(c), "Synced") + ", " + imageOf(pod) + ", " + state(c); got != "True ReconcileSuccess, "+newer+", Running  " && untyped.Text(pod, "status", "phase") != "Running" {
 			t.Errorf("after the disturbances: %s", got)
 		}
 		if n := runningServers(c, pod); n != 1 {

@@ -6,6 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // Actors are the controllers, and who wrote a change.
@@ -72,7 +73,7 @@ func (c *Cluster) changed(change store.Change) {
 		c.Wake(ActorWorkloads, key)
 	}
 	// Only users name owners that do not exist, and a quick cluster relies on that.
-	mayDangle := len(store.At[[]any](change.After, "metadata", "ownerReferences")) > 0 &&
+	mayDangle := len(untyped.At[[]any](change.After, "metadata", "ownerReferences")) > 0 &&
 		(!c.config.Quick || change.Actor == ActorUser || change.Actor == store.ActorRestore)
 	if change.Outcome == store.OutcomeRemoved || change.Outcome == store.OutcomeMarked || mayDangle {
 		c.Wake(ActorCollector, store.Key{})

@@ -12,6 +12,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 func kindDeployment() schema.GroupVersionKind {
@@ -32,8 +33,8 @@ func TestWorkloadsRollOut(t *testing.T) {
 	c := newFake(t, &fake{}, nil)
 	ready := func() string {
 		d := c.Get(kindDeployment(), simulator.Namespace, "frontend")
-		observed, _ := store.At[any](d, "status", "observedGeneration").(int64)
-		replicas, _ := store.At[any](d, "status", "readyReplicas").(int64)
+		observed, _ := untyped.At[any](d, "status", "observedGeneration").(int64)
+		replicas, _ := untyped.At[any](d, "status", "readyReplicas").(int64)
 		return cmp.Diff([]int64{d.GetGeneration(), 2}, []int64{observed, replicas})
 	}
 	applied(t, c, deployment(older))
@@ -71,7 +72,7 @@ func TestManualScalingSurvivesAKeptIntent(t *testing.T) {
 	before := c.Store().Version()
 	after, err := c.Store().Apply(&unstructured.Unstructured{Object: content}, store.Options{Manager: manager})
 	must(t, err)
-	if replicas, _ := store.At[any](after, "spec", "replicas").(int64); replicas != 5 || c.Store().Version() != before {
+	if replicas, _ := untyped.At[any](after, "spec", "replicas").(int64); replicas != 5 || c.Store().Version() != before {
 		t.Errorf("want 5 replicas and no write, got %d, version %s -> %s", replicas, before, c.Store().Version())
 	}
 }

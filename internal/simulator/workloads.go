@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // rolloutTime is how long a workload takes to become ready after a change.
@@ -17,9 +18,9 @@ func (c *Cluster) rollOut(key store.Key) {
 	}
 	workload := c.draftOf(live, ActorWorkloads, managerControllers)
 	generation, task := live.GetGeneration(), Task{ActorWorkloads, key}
-	if key.GVK.Kind != kindJob && store.At[int64](live, "status", "observedGeneration") != generation {
+	if key.GVK.Kind != kindJob && untyped.At[int64](live, "status", "observedGeneration") != generation {
 		status := map[string]any{"observedGeneration": generation}
-		if available := store.At[int64](live, "status", "availableReplicas"); available > 0 && isGateway(live) {
+		if available := untyped.At[int64](live, "status", "availableReplicas"); available > 0 && isGateway(live) {
 			status["availableReplicas"] = available // Its old Pods stay until the new ones are ready.
 		}
 		workload.object.Object["status"] = status
@@ -28,7 +29,7 @@ func (c *Cluster) rollOut(key store.Key) {
 		return
 	}
 	replicas := int64(1)
-	if wanted := store.At[any](live, "spec", "replicas"); wanted != nil {
+	if wanted := untyped.At[any](live, "spec", "replicas"); wanted != nil {
 		replicas, _ = wanted.(int64)
 	}
 	status := map[string]any{
@@ -42,7 +43,7 @@ func (c *Cluster) rollOut(key store.Key) {
 	default:
 		status["conditions"] = []any{map[string]any{"type": "Available", "status": statusTrue}}
 	}
-	if store.Same(status, live.Object["status"]) || isGateway(live) && !c.reachesServer(live) {
+	if untyped.Same(status, live.Object["status"]) || isGateway(live) && !c.reachesServer(live) {
 		return
 	}
 	var changed time.Time

@@ -18,7 +18,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/feature/gateway"
 	"github.com/function-chroma/function-chroma/function/shared/admission"
-	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
 )
 
@@ -26,18 +26,18 @@ import (
 // function learns of them only from the refusal, and keeps the server running.
 func refusedInComposed(of subject) []manifest.Problem {
 	errs := invalidSchedule(of.Object, "backup", "schedule")
-	zone := store.Text(of.Unstructured, "spec", "backup", "timeZone")
+	zone := untyped.Text(of.Unstructured, "spec", "backup", "timeZone")
 	if _, err := time.LoadLocation(zone); err != nil {
 		errs = append(errs, field.Invalid(field.NewPath("spec", "backup", "timeZone"), zone, "unknown time zone: use a name like Europe/Rome"))
 	}
 	for _, part := range []string{"backup", "gateway"} {
-		resources := as[chroma.Resources](store.At[map[string]any](of.Unstructured, "spec", part, "resources"))
+		resources := as[chroma.Resources](untyped.At[map[string]any](of.Unstructured, "spec", part, "resources"))
 		errs = append(errs, admission.ValidateResources(resources, field.NewPath("spec", part, "resources"))...)
 	}
 	errs = append(errs, oversizedAnnotations(of.Object)...)
 	var ambiguous []manifest.Problem
 	index := 0
-	for item := range store.Items(of.Unstructured, "spec", "access", "allowFrom") {
+	for item := range untyped.Items(of.Unstructured, "spec", "access", "allowFrom") {
 		peer, path := as[networkingv1.NetworkPolicyPeer](item), field.NewPath("spec", "access", "allowFrom").Index(index)
 		errs = append(errs, invalidPeer(peer, path)...)
 		ambiguous = append(ambiguous, ambiguousRanges(peer.IPBlock, path.Child("ipBlock"))...)
@@ -56,7 +56,7 @@ func refusedInComposed(of subject) []manifest.Problem {
 
 // smallGateway can be killed while it holds requests, which then fail.
 func smallGateway(of subject) []manifest.Problem {
-	resources := as[chroma.Resources](store.At[map[string]any](of.Unstructured, "spec", "gateway", "resources"))
+	resources := as[chroma.Resources](untyped.At[map[string]any](of.Unstructured, "spec", "gateway", "resources"))
 	if limit := resources.Limits.Memory(); limit.Sign() <= 0 || limit.Cmp(resource.MustParse(gateway.Memory)) >= 0 {
 		return nil
 	}
@@ -68,7 +68,7 @@ func smallGateway(of subject) []manifest.Problem {
 func oversizedAnnotations(object manifest.Object) field.ErrorList {
 	var errs field.ErrorList
 	for _, path := range [][]string{{"podMetadata"}, {"storage", "metadata"}, {"backup", "podMetadata"}, {"gateway", "podMetadata"}, {"storage", "source", "backup", "podMetadata"}} {
-		metadata := as[chroma.Metadata](store.At[map[string]any](object.Unstructured, append([]string{"spec"}, path...)...))
+		metadata := as[chroma.Metadata](untyped.At[map[string]any](object.Unstructured, append([]string{"spec"}, path...)...))
 		if apivalidation.ValidateAnnotationsSize(metadata.Annotations) != nil {
 			errs = append(errs, field.TooLong(field.NewPath("spec", path...).Child("annotations"), "", apivalidation.TotalAnnotationSizeLimitB))
 		}
@@ -78,7 +78,7 @@ func oversizedAnnotations(object manifest.Object) field.ErrorList {
 
 // invalidSchedule in a field of the spec, by the parser of the API server.
 func invalidSchedule(object manifest.Object, path ...string) (errs field.ErrorList) {
-	schedule := store.Text(object.Unstructured, append([]string{"spec"}, path...)...)
+	schedule := untyped.Text(object.Unstructured, append([]string{"spec"}, path...)...)
 	refuse := func(cause any) {
 		errs = field.ErrorList{field.Invalid(field.NewPath("spec", path...), schedule, fmt.Sprintf("a CronJob cannot have this schedule: %v", cause))}
 	}

@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
 	"github.com/function-chroma/function-chroma/plugin/render"
 )
@@ -24,7 +24,7 @@ func generatedName(of subject) []manifest.Problem {
 	// The output of crossplane render can have the name that Crossplane has derived from the UID of the parent.
 	isDerived := of.GetAnnotations()[render.AnnotationRole] != "" && strings.HasPrefix(of.GetName(), prefix)
 	if prefix == "" || !isDerived && !of.HasGeneratedName() || !namesBackups(of.Object) ||
-		store.At[any](of.Unstructured, "spec", "backup") == nil {
+		untyped.At[any](of.Unstructured, "spec", "backup") == nil {
 		return nil
 	}
 	message := fmt.Sprintf(generatedNameRisk, of.GetKind(), "Set metadata.name instead.")
@@ -60,7 +60,7 @@ func generatedNamesIn(of subject) (problems []manifest.Problem) {
 	if of.GetKind() != render.KindComposition {
 		return nil
 	}
-	for i, step := range slices.Collect(store.Items(of.Unstructured, "spec", "pipeline")) {
+	for i, step := range slices.Collect(untyped.Items(of.Unstructured, "spec", "pipeline")) {
 		var all templates
 		input, _ := step["input"].(map[string]any)
 		if runtime.DefaultUnstructuredConverter.FromUnstructured(input, &all) != nil {

@@ -19,6 +19,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
 	"github.com/function-chroma/function-chroma/plugin/render"
 )
@@ -126,7 +127,7 @@ func (n neighbours) namesToCheck(object manifest.Object, expected render.Predict
 			names = append(names, c.Finding.Object)
 		}
 	}
-	version, known := distributed.Version(store.Text(object.Unstructured, "spec", "distributed", "version"))
+	version, known := distributed.Version(untyped.Text(object.Unstructured, "spec", "distributed", "version"))
 	if known && n.charts[version.Commit] == nil {
 		for _, of := range version.Objects(chart.Values{}) {
 			if of.Kind != chart.KindMemberList { // Only the name of its Object counts.
@@ -176,10 +177,10 @@ func (a *area) takeNames(owner string, composed []store.Key) finding.Finding {
 
 // startPod with only the server. The function leaves out an agent that does not fit.
 func (a *area) startPod(object manifest.Object) finding.Finding {
-	if len(a.rules.Limits)+len(a.rules.Quotas) == 0 || store.At[bool](object.Unstructured, "spec", "hibernate") {
+	if len(a.rules.Limits)+len(a.rules.Quotas) == 0 || untyped.At[bool](object.Unstructured, "spec", "hibernate") {
 		return finding.Finding{}
 	}
-	spec := as[chroma.ChromaSpec](store.At[map[string]any](object.Unstructured, "spec"))
+	spec := as[chroma.ChromaSpec](untyped.At[map[string]any](object.Unstructured, "spec"))
 	server := corev1.Container{Name: objects.Container}
 	if spec.Resources != nil {
 		server.Resources = corev1.ResourceRequirements{Requests: spec.Resources.Requests, Limits: spec.Resources.Limits}
@@ -195,7 +196,7 @@ func (a *area) startPod(object manifest.Object) finding.Finding {
 }
 
 func isDistributed(object manifest.Object) bool {
-	return store.Text(object.Unstructured, "spec", "mode") == string(chroma.ModeDistributed)
+	return untyped.Text(object.Unstructured, "spec", "mode") == string(chroma.ModeDistributed)
 }
 
 // storageAboveQuota counts the PVC of a composite, and warns if a quota has no room for it. The simulated cluster has no quotas for storage.
@@ -205,7 +206,7 @@ func storageAboveQuota(checked subject) []manifest.Problem {
 	if len(quotas) == 0 || object.GetKind() != chroma.Kind || isDistributed(object) {
 		return nil
 	}
-	storage := as[chroma.ChromaSpec](store.At[map[string]any](object.Unstructured, "spec")).Storage
+	storage := as[chroma.ChromaSpec](untyped.At[map[string]any](object.Unstructured, "spec")).Storage
 	if storage == nil || storage.Size == nil {
 		return nil
 	}

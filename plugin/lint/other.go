@@ -17,6 +17,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/shared/admission"
 	"github.com/function-chroma/function-chroma/internal/quantity"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
 	"github.com/function-chroma/function-chroma/plugin/render"
 )
@@ -74,7 +75,7 @@ func problemsOfData(object manifest.Object) []manifest.Problem {
 	}
 	var out []manifest.Problem
 	for _, name := range []string{fields.encoded, fields.plain} {
-		data := store.At[map[string]any](object.Unstructured, name)
+		data := untyped.At[map[string]any](object.Unstructured, name)
 		for _, key := range slices.Sorted(maps.Keys(data)) {
 			path := field.NewPath(name).Key(key)
 			out = append(out, problemsOf(admission.InvalidWhere(validation.IsConfigMapKey(key), path, key))...)

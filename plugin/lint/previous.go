@@ -11,7 +11,7 @@ import (
 	"github.com/function-chroma/function-chroma/apis/definition"
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
 	"github.com/function-chroma/function-chroma/internal/finding"
-	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
 	"github.com/function-chroma/function-chroma/plugin/render"
 )
@@ -26,7 +26,7 @@ func refusedChange(of subject) []manifest.Problem {
 		return notCompared("", render.NoPrevious)
 	}
 	earlier := candidates[0]
-	differs := func(other manifest.Object) bool { return !store.Same(earlier.Object["spec"], other.Object["spec"]) }
+	differs := func(other manifest.Object) bool { return !untyped.Same(earlier.Object["spec"], other.Object["spec"]) }
 	if at := slices.IndexFunc(candidates, differs); at >= 0 {
 		return notCompared("", fmt.Sprintf("--previous has this object in %s and in %s. Name only one file.", earlier.Source, candidates[at].Source))
 	}
@@ -61,7 +61,7 @@ func changedImmutables(of subject, earlier manifest.Object) (problems []manifest
 	}
 	// A manifest may drop storage.source after the restore, and only the status says that the restore has ended.
 	before := render.AsNew(earlier.Unstructured)
-	if store.At[any](of.Unstructured, "spec", "storage", "source") == nil {
+	if untyped.At[any](of.Unstructured, "spec", "storage", "source") == nil {
 		unstructured.RemoveNestedField(before.Object, "spec", "storage", "source")
 	}
 	for _, refusal := range validator.Validate(render.AsNew(of.Unstructured).Object, before.Object) {
@@ -93,7 +93,7 @@ func movedStores(object, earlier manifest.Object) (problems []manifest.Problem) 
 	for _, field := range []string{"postgres.host", "postgres.port", "postgres.database", "objectStorage.s3.endpoint", "objectStorage.s3.bucket"} {
 		field = "spec.distributed." + field
 		path := strings.Split(field, ".")
-		if !store.Same(store.At[any](before, path...), store.At[any](after, path...)) {
+		if !untyped.Same(untyped.At[any](before, path...), untyped.At[any](after, path...)) {
 			problems = append(problems, notCompared(field, "this field has changed, and only the cluster knows whether it still leads to the same data"+
 				". If not, the function refuses the change. See: kubectl chroma explain "+string(finding.DataChange))...)
 		}

@@ -12,15 +12,15 @@ import (
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/image"
-	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/plugin/lint/nodeloss"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
 )
 
 // exposed warns of a Service that can be reached from outside the cluster, if clients need no token.
 func exposed(of subject) []manifest.Problem {
-	kind := corev1.ServiceType(store.Text(of.Unstructured, "spec", "service", "type"))
-	if kind != corev1.ServiceTypeLoadBalancer && kind != corev1.ServiceTypeNodePort || store.At[any](of.Unstructured, "spec", "access") != nil {
+	kind := corev1.ServiceType(untyped.Text(of.Unstructured, "spec", "service", "type"))
+	if kind != corev1.ServiceTypeLoadBalancer && kind != corev1.ServiceTypeNodePort || untyped.At[any](of.Unstructured, "spec", "access") != nil {
 		return nil
 	}
 	return []manifest.Problem{{Field: "spec.service.type", Warning: true, Message: "everyone who reaches this " + string(kind) +
@@ -43,8 +43,8 @@ func emptyProtections(of subject) (problems []manifest.Problem) {
 
 // keptForever warns of scheduled backups that nothing deletes. A Chroma and a Vald have the same spec.backup.
 func keptForever(of subject) []manifest.Problem {
-	backup := store.At[map[string]any](of.Unstructured, "spec", "backup")
-	if backup == nil || as[chroma.BackupKeep](store.At[map[string]any](of.Unstructured, "spec", "backup", "keep")) != (chroma.BackupKeep{}) {
+	backup := untyped.At[map[string]any](of.Unstructured, "spec", "backup")
+	if backup == nil || as[chroma.BackupKeep](untyped.At[map[string]any](of.Unstructured, "spec", "backup", "keep")) != (chroma.BackupKeep{}) {
 		return nil
 	}
 	return []manifest.Problem{{
@@ -59,7 +59,7 @@ func fragileComponents(of subject) (problems []manifest.Problem) {
 	if !isDistributed(of.Object) || reconcile.Decode(of.Unstructured, &typed) != nil {
 		return nil
 	}
-	if store.Text(of.Unstructured, "spec", "distributed", "profile") == "" {
+	if untyped.Text(of.Unstructured, "spec", "distributed", "profile") == "" {
 		return warn(finding.Finding{Reason: finding.DeveloperSettings, Detail: "Set spec.distributed.profile: Production."})
 	}
 	for _, risk := range nodeloss.Findings(typed.Spec) {
@@ -70,14 +70,14 @@ func fragileComponents(of subject) (problems []manifest.Problem) {
 
 // unprotectedImage warns of an image whose data the agent may not understand, and again if the file relies on backups.
 func unprotectedImage(of subject) []manifest.Problem {
-	spec := func(field string) string { return store.Text(of.Unstructured, "spec", field) }
+	spec := func(field string) string { return untyped.Text(of.Unstructured, "spec", field) }
 	with, err := of.cluster.Settings(of.Object)
 	if err != nil || isDistributed(of.Object) || of.GetKind() == vald.Kind {
 		return nil
 	}
 	release, _ := image.Resolve(cmp.Or(spec("image"), with.Images.Default), chroma.Product(spec("product")), with.Images.Allowed) // The function objects to it.
 	risk := release.Version.Unprotected()
-	if risk.None() || store.At[any](of.Unstructured, "spec", "backup") == nil {
+	if risk.None() || untyped.At[any](of.Unstructured, "spec", "backup") == nil {
 		return warn(risk)
 	}
 	return append(warn(risk), warn(finding.New(finding.BackupsAtRisk, risk.Facts))...)

@@ -7,8 +7,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/internal/simulator/store"
 	"github.com/function-chroma/function-chroma/internal/token"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
 )
 
@@ -29,7 +29,7 @@ func useOf(secret subject) secretUse {
 		if of.GroupVersionKind().Group != chroma.Group || of.GetNamespace() != secret.GetNamespace() {
 			continue
 		}
-		fields := store.At[map[string]any](of.Unstructured, "spec", "access")
+		fields := untyped.At[map[string]any](of.Unstructured, "spec", "access")
 		switch access, name := as[chroma.Access](fields), secret.GetName(); {
 		case name == access.LimitedTokensSecretName(of.GetName()) && fields == nil:
 			use = max(use, withoutAccess)

@@ -9,7 +9,7 @@ import (
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/decider/vald/values"
 	"github.com/function-chroma/function-chroma/internal/finding"
-	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/plugin/lint/valdlint"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
 	"github.com/function-chroma/function-chroma/plugin/render"
@@ -17,7 +17,7 @@ import (
 
 // unusableValdValues judges the ValdReleases of an object. Its clusters share most values, so each problem appears once.
 func unusableValdValues(of subject) []manifest.Problem {
-	overlay := store.At[map[string]any](of.Unstructured, "spec", "vectorEngine", "vald", "overlay")
+	overlay := untyped.At[map[string]any](of.Unstructured, "spec", "vectorEngine", "vald", "overlay")
 	problems := valdlint.Nulls(overlay)
 	for _, release := range of.expected.Releases {
 		for _, found := range valdlint.Problems(release, values.Of(overlay)) {
@@ -83,8 +83,8 @@ func riskyChange(of subject) (problems []manifest.Problem) {
 }
 
 func activeClusters(object *unstructured.Unstructured) (names []string) {
-	for entry := range store.Items(object, "spec", "infrastructure") {
-		for one := range store.Items(&unstructured.Unstructured{Object: entry}, "clusters") {
+	for entry := range untyped.Items(object, "spec", "infrastructure") {
+		for one := range untyped.Items(&unstructured.Unstructured{Object: entry}, "clusters") {
 			if name, named := one["name"].(string); named && entry["active"] == true {
 				names = append(names, name)
 			}

@@ -14,7 +14,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/apis/definition"
 	"github.com/function-chroma/function-chroma/apis/definition/validation"
-	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
 	"github.com/function-chroma/function-chroma/plugin/render"
 )
@@ -112,12 +112,12 @@ func problemsOfComposite(object manifest.Object, kind definition.Kind) ([]manife
 // requestsAboveLimits are what the admission policy chroma-resources refuses. Call it only for a Chroma that its definition accepts.
 func requestsAboveLimits(object manifest.Object) []manifest.Problem {
 	parts := [][]string{{"spec"}, {"spec", "backup"}, {"spec", "gateway"}, {"spec", "storage", "source", "backup"}}
-	for _, component := range slices.Sorted(maps.Keys(store.At[map[string]any](object.Unstructured, "spec", "distributed"))) {
+	for _, component := range slices.Sorted(maps.Keys(untyped.At[map[string]any](object.Unstructured, "spec", "distributed"))) {
 		parts = append(parts, []string{"spec", "distributed", component})
 	}
 	var out []manifest.Problem
 	for _, part := range parts {
-		resources := as[chroma.Resources](store.At[map[string]any](object.Unstructured, append(part, "resources")...))
+		resources := as[chroma.Resources](untyped.At[map[string]any](object.Unstructured, append(part, "resources")...))
 		for _, name := range slices.Sorted(maps.Keys(resources.Limits)) {
 			if request, limit := resources.Requests[name], resources.Limits[name]; request.Cmp(limit) > 0 {
 				out = append(out, manifest.Problem{

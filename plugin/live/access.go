@@ -10,8 +10,8 @@ import (
 	"github.com/function-chroma/function-chroma/function/shared/access"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/history"
-	"github.com/function-chroma/function-chroma/internal/simulator/store"
 	"github.com/function-chroma/function-chroma/internal/token"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // An Access is how clients reach the server in a Pod. The spec can already have another one.
@@ -29,7 +29,7 @@ func AccessOf(pod *unstructured.Unstructured) Access {
 	if pod == nil {
 		return out
 	}
-	for volume := range store.Items(pod, "spec", "volumes") {
+	for volume := range untyped.Items(pod, "spec", "volumes") {
 		switch volume["name"] {
 		case access.VolumeTokens:
 			out.Tokens, _, _ = unstructured.NestedString(volume, "secret", "secretName")

@@ -21,7 +21,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/settings"
-	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/predict"
 )
@@ -148,7 +148,7 @@ func (v *View) request(change func(*unstructured.Unstructured) error, environmen
 func (v *View) source(client *cluster.Client, about subject) predict.Source {
 	return func(ctx context.Context, name string, wanted reconcile.Requirement) ([]*unstructured.Unstructured, error) {
 		kind := schema.FromAPIVersionAndKind(wanted.APIVersion, wanted.Kind)
-		assumed := []*unstructured.Unstructured{store.Key{GVK: kind, Namespace: wanted.Namespace, Name: wanted.Name}.Object(nil)}
+		assumed := []*unstructured.Unstructured{untyped.New(kind, wanted.Namespace, wanted.Name, nil)}
 		if name == backup.AskJobs { // They only explain a condition, which is not worth another permission.
 			return nil, nil
 		}

@@ -10,7 +10,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/finding"
-	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // inferNode answers a question about a Node from the conditions and the server's Pod. Most users of a namespace cannot
@@ -30,6 +30,6 @@ func (v *View) inferNode(name string) []*unstructured.Unstructured {
 		ready["status"] = "Unknown"
 	}
 	status := map[string]any{"conditions": []any{ready}}
-	node := store.Key{GVK: cluster.Node(), Name: name}.Object(map[string]any{"status": status})
+	node := untyped.New(cluster.Node(), "", name, map[string]any{"status": status})
 	return []*unstructured.Unstructured{node}
 }

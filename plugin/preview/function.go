@@ -13,6 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/plugin/predict"
 )
 
@@ -56,7 +57,7 @@ func (s *Simulation) find(
 // Conditions returns those of a composite or a claim. The function's own conditions also have their findings.
 func (s *Simulation) Conditions(object *unstructured.Unstructured) []reconcile.Condition {
 	var conditions []reconcile.Condition
-	for stored := range store.Items(object, "status", "conditions") {
+	for stored := range untyped.Items(object, "status", "conditions") {
 		text := func(field string) string { value, _ := stored[field].(string); return value }
 		conditions = append(conditions, reconcile.Condition{
 			Type: finding.ConditionType(text("type")), Status: metav1.ConditionStatus(text("status")),

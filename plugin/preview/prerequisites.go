@@ -12,6 +12,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/settings"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // ProviderConfig of provider-kubernetes that the settings name.
@@ -37,24 +38,24 @@ func Release() *unstructured.Unstructured {
 // the Secrets and ServiceAccounts in its spec.
 func Prerequisites(composite *unstructured.Unstructured) []*unstructured.Unstructured {
 	var out []*unstructured.Unstructured
-	for _, namespace := range []string{composite.GetNamespace(), store.Text(composite, "spec", "claimRef", "namespace")} {
+	for _, namespace := range []string{composite.GetNamespace(), untyped.Text(composite, "spec", "claimRef", "namespace")} {
 		if namespace != "" {
 			out = append(out, store.Key{GVK: corev1.SchemeGroupVersion.WithKind("Namespace"), Name: namespace}.Object(nil))
 		}
 	}
-	if class := store.Text(composite, "spec", "storage", "storageClass"); class != "" {
+	if class := untyped.Text(composite, "spec", "storage", "storageClass"); class != "" {
 		out = append(out, store.Key{GVK: cluster.StorageClass(), Name: class}.Object(map[string]any{
 			"provisioner": "csi.example.org", "allowVolumeExpansion": true,
 			"volumeBindingMode": string(storagev1.VolumeBindingWaitForFirstConsumer),
 		}))
 	}
-	if class := store.Text(composite, "spec", "priorityClassName"); class != "" {
+	if class := untyped.Text(composite, "spec", "priorityClassName"); class != "" {
 		out = append(out, store.Key{GVK: cluster.PriorityClass(), Name: class}.Object(nil))
 	}
-	namespace := cmp.Or(composite.GetNamespace(), store.Text(composite, "spec", "claimRef", "namespace"))
+	namespace := cmp.Or(composite.GetNamespace(), untyped.Text(composite, "spec", "claimRef", "namespace"))
 	var accounts []string
 	for _, parent := range [][]string{{"spec"}, {"spec", "backup"}, {"spec", "storage", "source", "backup"}} {
-		if account := store.Text(composite, append(parent, "serviceAccountName")...); account != "" &&
+		if account := untyped.Text(composite, append(parent, "serviceAccountName")...); account != "" &&
 			!slices.Contains(accounts, account) {
 			accounts = append(accounts, account)
 			out = append(out, store.Key{GVK: cluster.ServiceAccount(), Namespace: namespace, Name: account}.Object(nil))
@@ -62,7 +63,7 @@ func Prerequisites(composite *unstructured.Unstructured) []*unstructured.Unstruc
 	}
 	for _, field := range [][2]string{{"access", "tokensSecret"}, {"access", "tlsSecret"},
 		{"backup", "repositorySecret"}} {
-		if secret := store.Text(composite, "spec", field[0], field[1], "name"); secret != "" {
+		if secret := untyped.Text(composite, "spec", field[0], field[1], "name"); secret != "" {
 			out = append(out, store.Key{GVK: cluster.Secret(), Namespace: namespace, Name: secret}.Object(nil))
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // A Call is what Crossplane gives the function in a reconciliation.
@@ -32,8 +33,8 @@ func (s *Simulation) NextCalls() []Call {
 
 // isCompositeOf the name that users know. For an XChroma, that is the name of its claim.
 func isCompositeOf(composite *unstructured.Unstructured, key store.Key) bool {
-	return store.KeyOf(composite) == key || store.Text(composite, "spec", "claimRef", "name") == key.Name &&
-		store.Text(composite, "spec", "claimRef", "namespace") == key.Namespace
+	return store.KeyOf(composite) == key || untyped.Text(composite, "spec", "claimRef", "name") == key.Name &&
+		untyped.Text(composite, "spec", "claimRef", "namespace") == key.Namespace
 }
 
 func (s *Simulation) nextCall(composite *unstructured.Unstructured, key store.Key) Call {

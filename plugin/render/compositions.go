@@ -12,7 +12,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/settings"
-	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
 	"github.com/function-chroma/function-chroma/plugin/manifest/pipeline"
@@ -107,7 +107,7 @@ func (s *Cluster) choiceOf(object manifest.Object) (name string, selector map[st
 	if s.composedKind(object) == cluster.XChroma() {
 		path = path[:1]
 	}
-	fields := store.At[map[string]any](object.Unstructured, path...)
+	fields := untyped.At[map[string]any](object.Unstructured, path...)
 	name, _, _ = unstructured.NestedString(fields, "compositionRef", "name")
 	selector, _, _ = unstructured.NestedStringMap(fields, "compositionSelector", "matchLabels")
 	if name == "" && len(selector) > 0 {

@@ -22,6 +22,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
 	"github.com/function-chroma/function-chroma/plugin/manifest/inputfile"
@@ -162,7 +163,7 @@ func (f *Files) Read() (*Cluster, error) {
 			return nil, err
 		}
 		composed := o.GetAnnotations()[AnnotationRole] != ""
-		if composed && o.GetUID() != "" && store.At[any](o.Unstructured, "metadata", "managedFields") == nil {
+		if composed && o.GetUID() != "" && untyped.At[any](o.Unstructured, "metadata", "managedFields") == nil {
 			continue // kubectl get has left out which fields the function applied. The simulation composes the object again.
 		}
 		o = asStored(o)
@@ -263,7 +264,7 @@ func fieldOfClaims(object *unstructured.Unstructured) string {
 		"compositionRef", "compositionSelector", "compositionRevisionRef", "compositionRevisionSelector",
 		"compositionUpdatePolicy", "compositeDeletePolicy", "resourceRef", "writeConnectionSecretToRef",
 	} {
-		if store.At[any](object, "spec", field) != nil {
+		if untyped.At[any](object, "spec", field) != nil {
 			return field
 		}
 	}

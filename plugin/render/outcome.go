@@ -17,6 +17,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
 	"github.com/function-chroma/function-chroma/plugin/preview"
@@ -41,11 +42,11 @@ func outcomeOf(run *preview.Simulation, composites []manifest.Object, start time
 	all := run.Objects()
 	for _, object := range all {
 		// The Pod of a finished restore stays only for a moment.
-		isDone := object.GetKind() == "Pod" && store.Text(object, "status", "phase") == "Succeeded"
+		isDone := object.GetKind() == "Pod" && untyped.Text(object, "status", "phase") == "Succeeded"
 		if simulator.IsComposed(object) && !isDone {
 			o.composed = append(o.composed, plain(object))
 			// An Object only observes the workloads of Vald, which the Vald Helm Operator creates.
-			manifest := store.At[map[string]any](object, "spec", "forProvider", "manifest")
+			manifest := untyped.At[map[string]any](object, "spec", "forProvider", "manifest")
 			if manifest != nil && manifest["apiVersion"] != "apps/v1" {
 				held[store.KeyOf(&unstructured.Unstructured{Object: manifest})] = true
 			}

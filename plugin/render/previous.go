@@ -20,6 +20,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/settings"
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
 	"github.com/function-chroma/function-chroma/plugin/manifest/pipeline"
 	"github.com/function-chroma/function-chroma/plugin/preview"
@@ -126,7 +127,7 @@ func (c ValdChange) InputOf(name string) (map[string]any, bool) {
 // ApplyTo gives an existing object the spec of the manifest, and optionally its permissions. It has no other permissions afterwards.
 func (c ValdChange) ApplyTo(existing *unstructured.Unstructured, withPermissions bool) {
 	for _, field := range []string{"infrastructure", "vectorEngine"} {
-		_ = unstructured.SetNestedField(existing.Object, store.At[any](c.Unstructured, "spec", field), "spec", field) // Both have a spec.
+		_ = unstructured.SetNestedField(existing.Object, untyped.At[any](c.Unstructured, "spec", field), "spec", field) // Both have a spec.
 	}
 	annotations := map[string]string{}
 	maps.Copy(annotations, existing.GetAnnotations())
@@ -191,7 +192,7 @@ func runWithProviderConfigs(run *preview.Simulation) error {
 	}
 	var missing []*unstructured.Unstructured
 	for _, object := range run.Objects() {
-		reference := store.At[map[string]any](object, "spec", "providerConfigRef")
+		reference := untyped.At[map[string]any](object, "spec", "providerConfigRef")
 		if reference == nil {
 			continue
 		}
@@ -225,8 +226,8 @@ func (c ValdChange) applyIn(run *preview.Simulation, withPermissions bool) error
 func assumeClusterIDs(manifests ...*unstructured.Unstructured) {
 	var clusters []map[string]any
 	for _, object := range manifests {
-		for entry := range store.Items(object, "spec", "infrastructure") {
-			clusters = slices.AppendSeq(clusters, store.Items(&unstructured.Unstructured{Object: entry}, "clusters"))
+		for entry := range untyped.Items(object, "spec", "infrastructure") {
+			clusters = slices.AppendSeq(clusters, untyped.Items(&unstructured.Unstructured{Object: entry}, "clusters"))
 		}
 	}
 	hasID := func(one map[string]any) bool { return one["id"] != nil && one["id"] != "" }

@@ -18,6 +18,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
 	"github.com/function-chroma/function-chroma/plugin/preview"
 	"github.com/function-chroma/function-chroma/plugin/render/crossplane"
@@ -158,7 +159,7 @@ func (s *Cluster) shared(namespace string) bool {
 
 // pvcOf a composite, if the files have it.
 func (s *Cluster) pvcOf(object manifest.Object) []*unstructured.Unstructured {
-	name := store.Text(object.Unstructured, "spec", "claimRef", "name")
+	name := untyped.Text(object.Unstructured, "spec", "claimRef", "name")
 	if name == "" {
 		name = object.GetName()
 	}
@@ -168,7 +169,7 @@ func (s *Cluster) pvcOf(object manifest.Object) []*unstructured.Unstructured {
 // hasState says whether the files have the objects that the status of a composite refers to. Without them, the function would
 // report a Chroma from kubectl get as one that has lost its PVC.
 func (s *Cluster) hasState(object manifest.Object) bool {
-	hasPVC := store.Text(object.Unstructured, "status", "pvc") != ""
+	hasPVC := untyped.Text(object.Unstructured, "status", "pvc") != ""
 	return len(s.pvcOf(object)) > 0 || !hasPVC && s.running[NamespaceOf(object.Unstructured)]
 }
 
@@ -261,5 +262,5 @@ func NamespaceOf(composite *unstructured.Unstructured) string {
 	if composite.GetNamespace() != "" {
 		return composite.GetNamespace()
 	}
-	return store.Text(composite, "spec", "claimRef", "namespace")
+	return untyped.Text(composite, "spec", "claimRef", "namespace")
 }

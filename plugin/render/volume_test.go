@@ -11,6 +11,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -69,7 +70,7 @@ func TestSuppliedPVCHasRecordedData(t *testing.T) {
 			live := run.Store().Peek(store.KeyOf(s.Composites[0].Unstructured))
 			got.Ready, _, _ = simulator.Condition(live, string(finding.ServerReady))
 			_, got.DataIntact, _ = simulator.Condition(live, string(finding.DataIntact))
-			got.Recorded = store.Text(live, "status", "dataVersion")
+			got.Recorded = untyped.Text(live, "status", "dataVersion")
 			if diff := cmp.Diff(tc.want, got); diff != "" {
 				t.Errorf("-want, +got:\n%s", diff)
 			}
@@ -94,7 +95,7 @@ func TestFunctionOwnsSuppliedStatus(t *testing.T) {
 		key := store.KeyOf(s.Composites[0].Unstructured)
 		if !run.Until(200, func() bool {
 			live := run.Store().Peek(key)
-			return store.Text(live, "status", "phase") == "Ready" && store.At[any](live, "status", "dataAhead") == nil
+			return untyped.Text(live, "status", "phase") == "Ready" && untyped.At[any](live, "status", "dataAhead") == nil
 		}) {
 			t.Errorf("with steps %t: want a ready server and no dataAhead, got %v", withSteps, run.Store().Peek(key).Object["status"])
 		}

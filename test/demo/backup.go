@@ -17,6 +17,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // buildRestic unless it is there.
@@ -67,7 +68,7 @@ func (p *pod) backUp(ctx context.Context, job *unstructured.Unstructured) {
 	labels[batchv1.JobNameLabel] = job.GetName()
 	made.SetLabels(labels)
 	message := ""
-	for container := range store.Items(made, "spec", "containers") {
+	for container := range untyped.Items(made, "spec", "containers") {
 		arguments, _, _ := unstructured.NestedStringSlice(container, "args")
 		if arguments[0] == "backup" {
 			arguments = append(arguments, "--agent=https://"+p.backups)

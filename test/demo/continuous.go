@@ -20,7 +20,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/report"
-	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // ship the writes with the real agent, for the simulated Deployment of a continuous backup.
@@ -32,7 +32,7 @@ func (p *pod) ship(ctx context.Context) (stop func(), _ error) {
 	}); err != nil {
 		return nil, err
 	}
-	containers := slices.Collect(store.Items(deployment, "spec", "template", "spec", "containers"))
+	containers := slices.Collect(untyped.Items(deployment, "spec", "template", "spec", "containers"))
 	arguments, _, _ := unstructured.NestedStringSlice(containers[0], "args")
 	shipper := p.withRepository(ctx, append(arguments, "--agent=https://"+p.backups, "--address=127.0.0.1:0",
 		"--folder="+filepath.Join(p.folder, "steps"), "--restic="+p.restic.path))
@@ -83,7 +83,7 @@ func (p *pod) loseDisk(ctx context.Context) error {
 		return err
 	}
 	return p.until(ctx, func() bool {
-		all := slices.Collect(store.Items(p.Get(chroma.GroupVersionKind(), "default", p.name), "status", "conditions"))
+		all := slices.Collect(untyped.Items(p.Get(chroma.GroupVersionKind(), "default", p.name), "status", "conditions"))
 		return slices.ContainsFunc(all, func(one map[string]any) bool { return one["reason"] == string(finding.PVCLost) })
 	})
 }

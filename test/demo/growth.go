@@ -9,7 +9,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/simulator"
-	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/test/support/faults"
 )
 
@@ -31,7 +31,7 @@ func grow(ctx context.Context, d *demo) error {
 	err = simulated.until(ctx, func() bool {
 		demo := d.Get(chroma.GroupVersionKind(), "default", "demo")
 		_, reason, _ := simulator.Condition(demo, string(finding.CapacityAvailable))
-		return store.At[string](demo, "status", "sizes", "storage") == "20Gi" && reason == string(finding.EnoughCapacity)
+		return untyped.At[string](demo, "status", "sizes", "storage") == "20Gi" && reason == string(finding.EnoughCapacity)
 	})
 	d.grep(ctx, "chroma status demo", "'Gi'")
 	return err

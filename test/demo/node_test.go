@@ -23,6 +23,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/decider/singlenode/objects"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/test/support/mounted"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
@@ -253,7 +254,7 @@ func (n *node) outcome(condition string) outcome {
 		_, err := client.New(url).Collections(n.t.Context())
 		found.Open = found.Open || err == nil
 	}
-	for one := range store.Items(n.Get(chroma.GroupVersionKind(), "default", "demo"), "status", "conditions") {
+	for one := range untyped.Items(n.Get(chroma.GroupVersionKind(), "default", "demo"), "status", "conditions") {
 		if one["type"] == condition {
 			found.Reason, _ = one["reason"].(string)
 		}

@@ -24,6 +24,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
@@ -111,11 +112,11 @@ func (p *pod) restart(ctx context.Context) error {
 func (p *pod) follow(ctx context.Context, old types.UID) error {
 	running := func() bool {
 		live := p.live()
-		return live != nil && live.GetUID() != old && store.At[string](live, "status", "phase") == string(corev1.PodRunning)
+		return live != nil && live.GetUID() != old && untyped.At[string](live, "status", "phase") == string(corev1.PodRunning)
 	}
 	ready := func() bool {
 		demo := p.Get(chroma.GroupVersionKind(), "default", p.name)
-		return store.At[string](demo, "status", "phase") == string(chroma.PhaseReady) && store.At[string](demo, "status", "podUID") == string(p.live().GetUID())
+		return untyped.At[string](demo, "status", "phase") == string(chroma.PhaseReady) && untyped.At[string](demo, "status", "podUID") == string(p.live().GetUID())
 	}
 	if err := p.until(ctx, running); err != nil {
 		return err

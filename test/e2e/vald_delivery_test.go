@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
-	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/test/e2e/cluster"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -53,7 +53,7 @@ func TestValdDelivery(t *testing.T) {
 
 	t.Log("Another id for the same cluster, with another dimension")
 	s.connect("alias", false)
-	ngt := store.At[map[string]any](&unstructured.Unstructured{Object: search}, "spec", "vectorEngine", "vald", "agent", "ngt")
+	ngt := untyped.At[map[string]any](&unstructured.Unstructured{Object: search}, "spec", "vectorEngine", "vald", "agent", "ngt")
 	dimension := ngt["dimension"]
 	ngt["dimension"] = 5
 	setClusters(0, true, valdv1.Cluster{Name: "tokyo", ID: "alias"})

@@ -7,7 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/test/support/argo"
 )
 
@@ -19,7 +19,7 @@ func TestArgoCDSparesPVCAfterUpgrade(t *testing.T) {
 		before := pvc().DeepCopy()
 		before.SetOwnerReferences(nil) // As with the policy Retain.
 		r.edit(func(xr *unstructured.Unstructured) {
-			store.At[map[string]any](xr, "spec")["pvcDeletionPolicy"] = "Retain"
+			untyped.At[map[string]any](xr, "spec")["pvcDeletionPolicy"] = "Retain"
 		})
 		got := []argo.Fate{argo.FateOf(before, "single"), argo.FateOf(pvc(), "single")}
 		if err := r.Delete(r.key.GVK, r.key.Namespace, r.key.Name, metav1.DeletePropagationBackground); err != nil {

@@ -16,6 +16,7 @@ import (
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/test/releases"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -74,11 +75,11 @@ func TestUpgradeDisturbsNothing(t *testing.T) {
 				if diff := cmp.Diff([]string{"True ReconcileSuccess", tc.ready}, []string{r.condition("Synced"), r.condition("Ready")}); diff != "" {
 					t.Errorf("Synced and Ready: -want, +got:\n%s", diff)
 				}
-				if store.Text(r.xr(), append([]string{"status"}, tc.field...)...) == "" {
+				if untyped.Text(r.xr(), append([]string{"status"}, tc.field...)...) == "" {
 					t.Errorf("the status lacks %v", tc.field)
 				}
-				for field, before := range store.At[map[string]any](objects.composite(name), "status") {
-					if store.At[any](r.xr(), "status", field) == nil {
+				for field, before := range untyped.At[map[string]any](objects.composite(name), "status") {
+					if untyped.At[any](r.xr(), "status", field) == nil {
 						t.Errorf("status.%s is gone. It was %v", field, before)
 					}
 				}
@@ -120,14 +121,14 @@ func TestRetainTakesEffectAfterUpgrade(t *testing.T) {
 					t.Errorf("with the policy Delete, the PVC has %d owners", got)
 				}
 				r.edit(func(xr *unstructured.Unstructured) {
-					store.At[map[string]any](xr, "spec")["pvcDeletionPolicy"] = "Retain"
+					untyped.At[map[string]any](xr, "spec")["pvcDeletionPolicy"] = "Retain"
 				})
 				var composed []string
 				for _, object := range r.Store().List(store.Kind("kubernetes.m.crossplane.io/v1alpha1", "Object"), "") {
 					composed = append(composed, object.GetName())
 				}
 				want := []any{0, "Retain", []string{"single-pvc", "single-version-record"}, []string(nil)}
-				if diff := cmp.Diff(want, []any{owners(), store.Text(r.xr(), "status", "pvcDeletionPolicy"), composed, r.disturbances()}); diff != "" {
+				if diff := cmp.Diff(want, []any{owners(), untyped.Text(r.xr(), "status", "pvcDeletionPolicy"), composed, r.disturbances()}); diff != "" {
 					t.Errorf("\n%s\nowners, policy, Objects and other writes: -want, +got:\n%s", tc.reason, diff)
 				}
 			})
@@ -146,7 +147,7 @@ func TestLostPVCStaysLostAfterUpgrade(t *testing.T) {
 		"OnlyTheObjectsKnow": {withoutStatus: true},
 	}
 	forEachStored(t, func(t *testing.T, objects stored) {
-		status := store.At[map[string]any](objects.composite("lost"), "status")
+		status := untyped.At[map[string]any](objects.composite("lost"), "status")
 		lost, _ := status["pvcUID"].(string)
 		if lost == "" {
 			lost, _ = status["claimUID"].(string)
@@ -177,7 +178,7 @@ func TestLostPVCStaysLostAfterUpgrade(t *testing.T) {
 				}
 				want := map[string]string{"pvcUID": string(pvc.GetUID()), "claimUID": "", "acceptedPVC": "new/" + lost, "acceptedClaim": ""}
 				for field, value := range want {
-					if got := store.Text(r.xr(), "status", field); got != value {
+					if got := untyped.Text(r.xr(), "status", field); got != value {
 						t.Errorf("status.%s: want %q, got %q", field, value, got)
 					}
 				}
@@ -203,13 +204,13 @@ func TestDeliveredValdLosesFieldAfterUpgrade(t *testing.T) {
 		r := objects.restore(t, "delivered")
 		r.settle()
 		timeZone := func() string {
-			return store.Text(r.get("vald.vdaas.org/v1", "ValdRelease", r.key.Namespace+"-seoul"), "spec", "defaults", "time_zone")
+			return untyped.Text(r.get("vald.vdaas.org/v1", "ValdRelease", r.key.Namespace+"-seoul"), "spec", "defaults", "time_zone")
 		}
 		if got := timeZone(); got != "Asia/Seoul" {
 			t.Fatalf("want the time zone of the overlay, got %q", got)
 		}
 		r.edit(func(xr *unstructured.Unstructured) {
-			store.At[map[string]any](xr, "spec", "vectorEngine", "vald", "overlay", "spec", "defaults")["time_zone"] = nil
+			untyped.At[map[string]any](xr, "spec", "vectorEngine", "vald", "overlay", "spec", "defaults")["time_zone"] = nil
 		})
 		if got := timeZone(); got != "" {
 			t.Errorf("the overlay removes the time zone, but the ValdRelease has %q", got)
@@ -242,7 +243,7 @@ func TestRollbackKeepsResourcesOfLaterRelease(t *testing.T) {
 				author := func() string {
 					r.ReconcileAll(simulator.ActorCrossplane)
 					r.settle()
-					return store.Text(r.get("v1", "ConfigMap", "later"), "data", "by")
+					return untyped.Text(r.get("v1", "ConfigMap", "later"), "data", "by")
 				}
 				r.around = func(_ *fnv1.RunFunctionRequest, call func() *fnv1.RunFunctionResponse) *fnv1.RunFunctionResponse {
 					response := call()

@@ -23,6 +23,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/settings"
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/plugin/manifest/pipeline"
 	"github.com/function-chroma/function-chroma/test/releases"
 	"github.com/function-chroma/function-chroma/test/support/level"
@@ -65,8 +66,8 @@ func isEarly(t *testing.T) bool {
 
 // dropFieldRefVersions of a workload. The API server sets this default with each apply. The simulator does not, and would see a change.
 func dropFieldRefVersions(workload *unstructured.Unstructured) {
-	for container := range store.Items(workload, "spec", "template", "spec", "containers") {
-		for variable := range store.Items(&unstructured.Unstructured{Object: container}, "env") {
+	for container := range untyped.Items(workload, "spec", "template", "spec", "containers") {
+		for variable := range untyped.Items(&unstructured.Unstructured{Object: container}, "env") {
 			unstructured.RemoveNestedField(variable, "valueFrom", "fieldRef", "apiVersion")
 		}
 	}
@@ -194,7 +195,7 @@ func (s stored) restore(t *testing.T, name string) *restored {
 
 func (s stored) inputOf(t *testing.T, xr *unstructured.Unstructured) *structpb.Struct {
 	t.Helper()
-	name := store.Text(xr, "spec", "crossplane", "compositionRef", "name")
+	name := untyped.Text(xr, "spec", "crossplane", "compositionRef", "name")
 	step, err := pipeline.Find(s[slices.IndexFunc(s, func(o *unstructured.Unstructured) bool { return o.GetKind() == "Composition" && o.GetName() == name })])
 	if err != nil {
 		t.Fatal(err)
@@ -243,7 +244,7 @@ func (r *restored) condition(kind string) string {
 func (r *restored) disturbances() []string {
 	var out []string
 	for _, change := range r.changes {
-		changes := change.Outcome != store.OutcomeUpdated || !store.Same(contentOf(change.Before), contentOf(change.After))
+		changes := change.Outcome != store.OutcomeUpdated || !untyped.Same(contentOf(change.Before), contentOf(change.After))
 		if changes && change.Key != r.key && change.Key.GVK.Kind != "Object" {
 			out = append(out, fmt.Sprintf("%s %s", change.Outcome, change.Key))
 		}
@@ -254,7 +255,7 @@ func (r *restored) disturbances() []string {
 // contentOf an object. A Service of release A begins to publish unready Pods, which interrupts no client.
 // A NetworkPolicy gains exactly one rule, for the Jobs of its namespace.
 func contentOf(object *unstructured.Unstructured) []any {
-	spec := maps.Clone(store.At[map[string]any](object, "spec"))
+	spec := maps.Clone(untyped.At[map[string]any](object, "spec"))
 	delete(spec, "publishNotReadyAddresses")
 	if rules, has := spec["ingress"].([]any); has {
 		spec["ingress"] = slices.DeleteFunc(slices.Clone(rules), func(rule any) bool {

@@ -20,6 +20,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -176,7 +177,7 @@ func TestNoServerIsOpen(t *testing.T) {
 			reason: "The last spec that was ready has no access control.", want: finding.PodRefused,
 			fault: func(w *world) {
 				w.Admit(func(request *store.Request) error {
-					for volume := range store.Items(request.Object, "spec", "volumes") {
+					for volume := range untyped.Items(request.Object, "spec", "volumes") {
 						if volume["name"] == access.VolumeTokens && request.Before == nil {
 							return store.NewForbidden(request.Key, "denied request: no Secrets in volumes")
 						}

@@ -15,7 +15,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/simulator"
-	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/test/support/faults"
 )
 
@@ -332,7 +332,7 @@ func (r *run) editObject(t *choice) bool {
 
 // setPort changes the number of the port that clients use.
 func setPort(service *unstructured.Unstructured, number int64) {
-	for port := range store.Items(service, "spec", "ports") {
+	for port := range untyped.Items(service, "spec", "ports") {
 		if port["name"] == "http" {
 			port["port"] = number
 		}

@@ -15,6 +15,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 func kindQuota() schema.GroupVersionKind { return corev1.SchemeGroupVersion.WithKind("ResourceQuota") }
@@ -119,7 +120,7 @@ func (r *run) restoreStatus(t *choice) bool {
 		return false
 	}
 	// The status of an earlier PVC comes back only in a restored cluster, which has that PVC too. See docs/guides/disasters.md.
-	if store.Text(r.savedStatus, "status", "pvcUID") != store.Text(of, "status", "pvcUID") {
+	if untyped.Text(r.savedStatus, "status", "pvcUID") != untyped.Text(of, "status", "pvcUID") {
 		return false
 	}
 	// As in a restored etcd the status is still Crossplane's: what another manager writes there Crossplane cannot take

@@ -17,6 +17,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -179,7 +180,7 @@ func TestUnreadyContinuousPodIsPolled(t *testing.T) {
 	w.Advance(10 * time.Minute)
 	w.SetStuck(kindDeployment, namespace, "demo-continuous", true)
 	unready := w.Get(kindDeployment, namespace, "demo-continuous").DeepCopy()
-	delete(store.At[map[string]any](unready, "status"), "readyReplicas")
+	delete(untyped.At[map[string]any](unready, "status"), "readyReplicas")
 	_, err := w.Store().Update(unready, store.Options{Manager: "kube-controller-manager", Subresource: "status"})
 	w.must(err)
 	w.setContinuousPod(announced(true, "{}"))

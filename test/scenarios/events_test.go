@@ -18,6 +18,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // historyOf a PVC. The methods in this file write the events of the cluster into the histories.
@@ -85,7 +86,7 @@ func (o *oracle) noteDeclaration(c store.Change) {
 	value := c.After.GetAnnotations()[chroma.AnnotationDeclaredDataVersion]
 	text, incident, _ := strings.Cut(value, "/")
 	if incident == "" || value == c.Before.GetAnnotations()[chroma.AnnotationDeclaredDataVersion] ||
-		incident != store.Text(c.After, "status", "dataVersionUnknownIncident") {
+		incident != untyped.Text(c.After, "status", "dataVersionUnknownIncident") {
 		return
 	}
 	product, number, named := strings.Cut(text, ":")
@@ -127,7 +128,7 @@ func (o *oracle) noteChroma(c store.Change) {
 	if byUser && c.After != nil {
 		o.noteDeclaration(c)
 	}
-	isClaim := store.Text(c.Before, "spec", "resourceRef", "name") != ""
+	isClaim := untyped.Text(c.Before, "spec", "resourceRef", "name") != ""
 	if pvc := pvcOf(c.Before); pvc != "" && !isClaim && (c.After == nil || pvcOf(c.After) != pvc || byUser && c.Subresource == "status") {
 		o.historyOf(pvc).loseStatus()
 	}
@@ -392,7 +393,7 @@ func (o *oracle) noteRestoredCluster(saved map[*fact]fact) {
 
 // pvcOf a Chroma: the one that its status names.
 func pvcOf(of *unstructured.Unstructured) types.UID {
-	return types.UID(store.Text(of, "status", "pvcUID"))
+	return types.UID(untyped.Text(of, "status", "pvcUID"))
 }
 
 // containerOf the server in the spec of a Pod, zero without a Pod.
@@ -400,7 +401,7 @@ func containerOf(pod *unstructured.Unstructured) container {
 	if pod == nil {
 		return container{}
 	}
-	for server := range store.Items(pod, "spec", "containers") {
+	for server := range untyped.Items(pod, "spec", "containers") {
 		image, _ := server["image"].(string)
 		return container{pod.GetUID(), image}
 	}
@@ -409,7 +410,7 @@ func containerOf(pod *unstructured.Unstructured) container {
 
 // readyContainer of the server, zero if it is not ready. A crashing agent beside it makes only the Pod unready.
 func readyContainer(pod *unstructured.Unstructured) container {
-	for server := range store.Items(pod, "status", "containerStatuses") {
+	for server := range untyped.Items(pod, "status", "containerStatuses") {
 		if image, _ := server["image"].(string); server["ready"] == true {
 			return container{pod.GetUID(), image}
 		}

@@ -21,6 +21,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/test/support/faults"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -57,7 +58,7 @@ func (w *world) gateway() *appsv1.Deployment {
 
 // componentOf the Pods that a Service selects.
 func componentOf(service *unstructured.Unstructured) string {
-	return store.Text(service, "spec", "selector", "app.kubernetes.io/component")
+	return untyped.Text(service, "spec", "selector", "app.kubernetes.io/component")
 }
 
 // wantClientsAt a component, of a Chroma whose server is ready.
@@ -68,7 +69,7 @@ func (w *world) wantClientsAt(component string) {
 	if got := componentOf(service); got != component || !w.reachable() {
 		w.t.Errorf("want clients to reach the %s, got the %s (reachable: %t)", component, got, w.reachable())
 	}
-	if unready := store.At[bool](service, "spec", "publishNotReadyAddresses"); unready != (component == "server") {
+	if unready := untyped.At[bool](service, "spec", "publishNotReadyAddresses"); unready != (component == "server") {
 		w.t.Errorf("the Service to the %s has publishNotReadyAddresses %t", component, unready)
 	}
 	if ready, _, _ := simulator.Condition(w.Get(kindChroma, namespace, "demo"), "Ready"); ready != "True" {
@@ -384,7 +385,7 @@ func TestRefusedSwitchIsReportedForGateway(t *testing.T) {
 	skip.Below(t, level.Merge)
 	for name, switches := range map[string]func(*unstructured.Unstructured) bool{
 		"demo-rw":     func(o *unstructured.Unstructured) bool { return componentOf(o) == "gateway" },
-		"demo-access": func(o *unstructured.Unstructured) bool { return len(store.At[[]any](o, "spec", "ingress")) > 3 },
+		"demo-access": func(o *unstructured.Unstructured) bool { return len(untyped.At[[]any](o, "spec", "ingress")) > 3 },
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, nil)

@@ -18,6 +18,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/test/support/faults"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -289,7 +290,7 @@ func TestReplacementHasGrownSizes(t *testing.T) {
 	sizes := map[types.UID]string{}
 	r.Watch(func(c store.Change) {
 		if c.Key.GVK == kindPVC && c.Outcome == store.OutcomeCreated {
-			sizes[c.After.GetUID()] = store.Text(c.After, "spec", "resources", "requests", "storage")
+			sizes[c.After.GetUID()] = untyped.Text(c.After, "spec", "resources", "requests", "storage")
 		}
 	})
 	r.did(r.giveUpVolume())

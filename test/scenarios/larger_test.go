@@ -14,6 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/decider/singlenode/objects"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -32,9 +33,9 @@ func (w *world) refuseContainers(refused func(name, cpu string) bool) {
 		if request.Key.GVK != kindPod || request.Before != nil || request.Object == nil {
 			return nil
 		}
-		for content := range store.Items(request.Object, "spec", "containers") {
+		for content := range untyped.Items(request.Object, "spec", "containers") {
 			container := &unstructured.Unstructured{Object: content}
-			if refused(store.Text(container, "name"), store.Text(container, "resources", "limits", "cpu")) {
+			if refused(untyped.Text(container, "name"), untyped.Text(container, "resources", "limits", "cpu")) {
 				return store.NewForbidden(request.Key, "ValidatingAdmissionPolicy 'containers' with binding 'containers' denied request")
 			}
 		}

@@ -10,6 +10,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // What limits the memory of a Pod in its namespace: a ResourceQuota, a LimitRange, or an admission policy, which the function
@@ -50,8 +51,8 @@ func memoryPolicy(request *store.Request, most resource.Quantity) error {
 	if request.Key.GVK != kindPod || request.Before != nil || request.Object == nil || most.IsZero() {
 		return nil
 	}
-	for container := range store.Items(request.Object, "spec", "containers") {
-		limit, err := resource.ParseQuantity(store.Text(&unstructured.Unstructured{Object: container}, "resources", "limits", "memory"))
+	for container := range untyped.Items(request.Object, "spec", "containers") {
+		limit, err := resource.ParseQuantity(untyped.Text(&unstructured.Unstructured{Object: container}, "resources", "limits", "memory"))
 		if err == nil && limit.Cmp(most) > 0 {
 			return store.NewForbidden(request.Key, "ValidatingAdmissionPolicy 'memory' with binding 'memory' denied request: at most %s", most.String())
 		}

@@ -31,7 +31,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/settings"
 	"github.com/function-chroma/function-chroma/internal/simulator"
-	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -761,7 +761,7 @@ func mutants() map[string]mutant {
 			observe: func(w *seen) {
 				if w.pod() != nil {
 					pod := w.pod().DeepCopy()
-					for status := range store.Items(pod, "status", "initContainerStatuses") {
+					for status := range untyped.Items(pod, "status", "initContainerStatuses") {
 						unstructured.RemoveNestedField(status, "state", "terminated", "message")
 					}
 					w.Observed[chroma.RolePod] = pod

@@ -27,6 +27,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/settings"
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // oracle checks the rules after every write. It knows the history of every volume, which the function does not.
@@ -349,9 +350,9 @@ func controlledBy(object metav1.Object, uid types.UID) bool {
 
 // composedImage tells whether the image of a Pod belongs to us.
 func composedImage(pod *unstructured.Unstructured) bool {
-	for entry := range store.Items(pod, "metadata", "managedFields") {
+	for entry := range untyped.Items(pod, "metadata", "managedFields") {
 		manager, _ := entry["manager"].(string)
-		containers := store.At[map[string]any](&unstructured.Unstructured{Object: entry}, "fieldsV1", "f:spec", "f:containers")
+		containers := untyped.At[map[string]any](&unstructured.Unstructured{Object: entry}, "fieldsV1", "f:spec", "f:containers")
 		server, _ := containers[`k:{"name":"`+objects.Container+`"}`].(map[string]any)
 		if _, owned := server["f:image"]; owned && strings.HasPrefix(manager, previous.ManagerPrefix) {
 			return true

@@ -13,6 +13,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -159,7 +160,7 @@ func TestAdoptedObjectCreatesAcceptedPVC(t *testing.T) {
 			// The provider gets time to act on the first manifest without the UID.
 			w.reach(func() bool {
 				object := w.Get(simulatorKindObject(), namespace, chroma.PVCObjectName("demo"))
-				return store.Text(object, "spec", "forProvider", "manifest", "metadata", "uid") == ""
+				return untyped.Text(object, "spec", "forProvider", "manifest", "metadata", "uid") == ""
 			})
 			w.SetFunctionDown(true)
 			w.Advance(time.Minute)

@@ -32,6 +32,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/settings"
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/test/support/level"
 )
 
@@ -187,7 +188,7 @@ func ofTheBreaker(c store.Change) bool {
 	if c.Before == nil || c.After == nil || c.Subresource != "status" || (c.Key.GVK != kindChroma && c.Key.GVK != kindXChroma) {
 		return false
 	}
-	return store.Same(withoutResponsive(c.Before), withoutResponsive(c.After))
+	return untyped.Same(withoutResponsive(c.Before), withoutResponsive(c.After))
 }
 
 func withoutResponsive(o *unstructured.Unstructured) map[string]any {

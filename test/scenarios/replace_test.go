@@ -17,6 +17,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -59,7 +60,7 @@ func (r *run) wantRestore(want string) {
 }
 
 func (r *run) isClosed() bool {
-	return store.Text(r.Get(kindService, namespace, "demo-rw"), "spec", "selector", chroma.LabelClosed) != ""
+	return untyped.Text(r.Get(kindService, namespace, "demo-rw"), "spec", "selector", chroma.LabelClosed) != ""
 }
 
 func TestReplaceInEachState(t *testing.T) {

@@ -14,6 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/decider/singlenode/objects"
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 const restoredBackup = "new Chroma restored from a backup"
@@ -62,7 +63,7 @@ func (r *run) refillVolume(c *choice) bool {
 	}
 	r.oracle.accepted[string(lost)] = true
 	request := fmt.Sprintf(`{"id":%q,"of":"demo","snapshot":"latest","repositorySecret":"demo-backup","lostPVC":%q}`,
-		store.Text(r.Get(kindChroma, namespace, "demo"), "status", "nextRestoreID"), lost)
+		untyped.Text(r.Get(kindChroma, namespace, "demo"), "status", "nextRestoreID"), lost)
 	r.setAgent("Enabled")
 	_ = r.Annotate(kindChroma, namespace, "demo", chroma.AnnotationRestore, request) // Otherwise the PVC stays lost.
 	opened := func() bool { return r.pvc("demo") != nil && len(r.Volume(r.pvc("demo").GetUID()).Running()) > 0 }
@@ -91,10 +92,10 @@ func (o *oracle) checkRestoreHolds(c store.Change) {
 	if isReady(c.After) && !isReady(c.Before) {
 		o.violatef(ruleRestoreHolds, "%s became Ready during its restore", c.Key.GVK.Kind)
 	}
-	if c.Key.GVK == kindDeployment && c.Verb == store.VerbApply && store.At[int64](c.After, "spec", "replicas") > 0 {
+	if c.Key.GVK == kindDeployment && c.Verb == store.VerbApply && untyped.At[int64](c.After, "spec", "replicas") > 0 {
 		o.violatef(ruleRestoreHolds, "the continuous backup runs during the restore")
 	}
-	if c.Key.GVK.Kind == "CronJob" && c.Verb == store.VerbApply && !store.At[bool](c.After, "spec", "suspend") {
+	if c.Key.GVK.Kind == "CronJob" && c.Verb == store.VerbApply && !untyped.At[bool](c.After, "spec", "suspend") {
 		o.violatef(ruleRestoreHolds, "the CronJob can back up during the restore")
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/receipt"
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -133,7 +134,7 @@ func TestReplacedManifestStopsNothing(t *testing.T) {
 		if c.Key.GVK != kindChroma || c.After == nil {
 			return
 		}
-		if phase := store.Text(c.After, "status", "phase"); phase != string(chroma.PhaseReady) {
+		if phase := untyped.Text(c.After, "status", "phase"); phase != string(chroma.PhaseReady) {
 			t.Errorf("the phase is %s", phase)
 		}
 	})

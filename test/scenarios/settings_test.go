@@ -18,6 +18,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -153,7 +154,7 @@ func TestMetadataKeepsLastReadySpec(t *testing.T) {
 	skip.Below(t, level.Merge)
 	w := ready(t, image159)
 	w.Faults.Admit(func(r *store.Request) error {
-		if r.Key.GVK == kindPod && r.Verb != store.VerbDelete && store.At[any](r.Object, "spec", "imagePullSecrets") != nil {
+		if r.Key.GVK == kindPod && r.Verb != store.VerbDelete && untyped.At[any](r.Object, "spec", "imagePullSecrets") != nil {
 			return store.NewForbidden(r.Key, "no pull Secrets")
 		}
 		return nil
@@ -259,7 +260,7 @@ func TestIdentityEndsWithRestore(t *testing.T) {
 			var got []string
 			for _, c := range w.changes {
 				if c.Key.GVK == kindPod && c.Outcome == store.OutcomeCreated {
-					got = append(got, store.Text(c.After, "spec", "serviceAccountName")+" "+c.After.GetLabels()[labelTeam])
+					got = append(got, untyped.Text(c.After, "spec", "serviceAccountName")+" "+c.After.GetLabels()[labelTeam])
 				}
 			}
 			if diff := cmp.Diff(tc.want, got); diff != "" {
@@ -313,7 +314,7 @@ func TestSidecarBlocksNoBackup(t *testing.T) {
 		}})
 		setStatus(w.Get(kind, namespace, "demo-backup"), map[string]any{"lastScheduleTime": now, "active": []any{map[string]any{"name": job.name}}})
 		w.settle()
-		got := []string{store.Text(w.Get(kind, namespace, "demo-backup"), "spec", "concurrencyPolicy"), w.condition("demo", finding.BackupReady)}
+		got := []string{untyped.Text(w.Get(kind, namespace, "demo-backup"), "spec", "concurrencyPolicy"), w.condition("demo", finding.BackupReady)}
 		if diff := cmp.Diff(job.want, got); diff != "" {
 			t.Errorf("%s: policy of the CronJob and BackupReady: -want, +got:\n%s", job.name, diff)
 		}
@@ -381,7 +382,7 @@ func TestServerListensOnFamilyOfService(t *testing.T) {
 					pods++
 				}
 			}
-			config := store.Text(w.Get(kindNamed("ConfigMap"), namespace, "demo-config"), "data", objects.ConfigKey)
+			config := untyped.Text(w.Get(kindNamed("ConfigMap"), namespace, "demo-config"), "data", objects.ConfigKey)
 			if diff := cmp.Diff([]any{tc.pods, tc.ipv6}, []any{pods, objects.ListensOnIPv6(config)}); diff != "" {
 				t.Errorf("\n%s\nPods, and whether the server listens on IPv6: -want, +got:\n%s", tc.reason, diff)
 			}

@@ -2,6 +2,8 @@ package store
 
 import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 const (
@@ -30,7 +32,7 @@ func setDefaults(before, after *unstructured.Unstructured) {
 			"restartPolicy": "Always", "dnsPolicy": "ClusterFirst", "schedulerName": "default-scheduler",
 			"terminationGracePeriodSeconds": int64(defaultGracePeriodSeconds), "enableServiceLinks": true,
 		}})
-		for container := range Items(after, "spec", "containers") {
+		for container := range untyped.Items(after, "spec", "containers") {
 			fill(container, map[string]any{
 				"imagePullPolicy": "IfNotPresent", "terminationMessagePath": "/dev/termination-log", "terminationMessagePolicy": "File",
 			})
@@ -50,7 +52,7 @@ func setDefaults(before, after *unstructured.Unstructured) {
 		fill(after.Object, map[string]any{"spec": map[string]any{
 			"type": "ClusterIP", "clusterIP": "10.96.0.10", "sessionAffinity": "None", "internalTrafficPolicy": "Cluster",
 		}})
-		fillPorts(At[map[string]any](after, "spec"))
+		fillPorts(untyped.At[map[string]any](after, "spec"))
 	case "Namespace":
 		fill(after.Object, phase("Active"))
 		if created {
@@ -65,16 +67,16 @@ func phase(name string) map[string]any {
 
 // tolerate a lost node for five minutes, as the admission plugin DefaultTolerationSeconds does.
 func tolerate(pod *unstructured.Unstructured) {
-	tolerations := At[[]any](pod, "spec", "tolerations")
+	tolerations := untyped.At[[]any](pod, "spec", "tolerations")
 	for _, key := range []string{"node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"} {
 		tolerations = append(tolerations, map[string]any{"key": key, "operator": "Exists", "effect": "NoExecute", "tolerationSeconds": int64(300)})
 	}
-	At[map[string]any](pod, "spec")["tolerations"] = tolerations
+	untyped.At[map[string]any](pod, "spec")["tolerations"] = tolerations
 }
 
 // fillPorts of a container or a Service.
 func fillPorts(of map[string]any) {
-	for port := range Items(&unstructured.Unstructured{Object: of}, "ports") {
+	for port := range untyped.Items(&unstructured.Unstructured{Object: of}, "ports") {
 		fill(port, map[string]any{"protocol": "TCP"})
 		if number, isService := port["port"]; isService {
 			fill(port, map[string]any{"targetPort": number})

@@ -8,6 +8,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // defaultGracePeriodSeconds of a Pod that has none of its own.
@@ -62,14 +64,14 @@ func (s *Store) Delete(key Key, o DeleteOptions) error {
 
 // gracePeriod is 0 for everything but Pods that run on a node.
 func gracePeriod(object *unstructured.Unstructured, asked *int64) int64 {
-	phase := Text(object, "status", "phase")
-	if object.GetKind() != kindPod || Text(object, "spec", "nodeName") == "" || phase == "Failed" || phase == "Succeeded" {
+	phase := untyped.Text(object, "status", "phase")
+	if object.GetKind() != kindPod || untyped.Text(object, "spec", "nodeName") == "" || phase == "Failed" || phase == "Succeeded" {
 		return 0
 	}
 	if asked != nil {
 		return *asked
 	}
-	return At[int64](object, "spec", "terminationGracePeriodSeconds")
+	return untyped.At[int64](object, "spec", "terminationGracePeriodSeconds")
 }
 
 // deleted says that nothing holds the deletion of the object any longer.

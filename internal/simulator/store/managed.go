@@ -11,6 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/managedfields"
 	"sigs.k8s.io/structured-merge-diff/v7/typed"
+
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // fieldsV1 is the set of fields in an entry of managedFields. A set is never changed, so objects share it.
@@ -87,7 +89,7 @@ func (f fieldSets) detach(object *unstructured.Unstructured) *managedObject {
 // entriesOf an object are its managedFields. With a set that no merge has returned, the object converts them itself.
 func (f fieldSets) entriesOf(object *unstructured.Unstructured) []metav1.ManagedFieldsEntry {
 	var entries []metav1.ManagedFieldsEntry
-	for entry := range Items(object, "metadata", "managedFields") {
+	for entry := range untyped.Items(object, "metadata", "managedFields") {
 		text := func(field string) string { value, _ := entry[field].(string); return value }
 		set, _ := entry[fieldsV1].(map[string]any)
 		raw := f.jsonOf[address(set)]

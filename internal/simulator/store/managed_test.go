@@ -11,6 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/managedfields"
 	"pgregory.net/rapid"
+
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // Each merge equals that of the whole unstructured objects, and each message equals a new one.
@@ -48,7 +50,7 @@ func TestShortcutsChangeNoResult(t *testing.T) {
 				live = checked(s.Update(sent, by))
 			}
 			want, got := checked(structpb.NewStruct(live.Object)), checked(s.Message(live))
-			if !Same(want.AsMap(), got.AsMap()) {
+			if !untyped.Same(want.AsMap(), got.AsMap()) {
 				t.Fatalf("message: -want, +got:\n%s", cmp.Diff(want, got, protocmp.Transform()))
 			}
 		}

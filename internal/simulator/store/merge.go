@@ -15,6 +15,8 @@ import (
 	"k8s.io/client-go/applyconfigurations"
 	"k8s.io/client-go/kubernetes/scheme"
 	"sigs.k8s.io/structured-merge-diff/v7/typed"
+
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // merger has Kubernetes' own field managers, one for each kind and subresource.
@@ -126,7 +128,7 @@ func untouchedBy(r Request) map[string]any {
 
 // merge the object of a request with the live one. Errors are the API server's own.
 func (s *Store) merge(r Request) (*unstructured.Unstructured, error) {
-	if r.Verb == VerbUpdate && Same(r.Before.Object, r.Object.Object) {
+	if r.Verb == VerbUpdate && untyped.Same(r.Before.Object, r.Object.Object) {
 		return r.Object, nil // Its manager comes to own nothing.
 	}
 	if s.config.Managed != nil && !s.config.Managed(r) {
@@ -139,10 +141,10 @@ func (s *Store) merge(r Request) (*unstructured.Unstructured, error) {
 
 	// The field managers take the time from the wall clock.
 	times := map[writer]any{}
-	for entry := range Items(r.Before, "metadata", "managedFields") {
+	for entry := range untyped.Items(r.Before, "metadata", "managedFields") {
 		times[writerOf(entry)] = entry["time"]
 	}
-	for entry := range Items(after, "metadata", "managedFields") {
+	for entry := range untyped.Items(after, "metadata", "managedFields") {
 		entry["time"] = cmp.Or(times[writerOf(entry)], any(s.now()))
 	}
 	sortManagedFields(after)
@@ -163,7 +165,7 @@ func (s *Store) stampManager(r Request) {
 	if r.Verb == VerbApply {
 		by.operation = string(metav1.ManagedFieldsOperationApply)
 	}
-	for entry := range Items(r.Object, "metadata", "managedFields") {
+	for entry := range untyped.Items(r.Object, "metadata", "managedFields") {
 		if writerOf(entry) == by {
 			entry["time"] = s.now()
 		}
@@ -173,7 +175,7 @@ func (s *Store) stampManager(r Request) {
 
 // sortManagedFields as the API server does.
 func sortManagedFields(object *unstructured.Unstructured) {
-	slices.SortStableFunc(At[[]any](object, "metadata", "managedFields"), func(a, b any) int {
+	slices.SortStableFunc(untyped.At[[]any](object, "metadata", "managedFields"), func(a, b any) int {
 		x, _ := a.(map[string]any)
 		y, _ := b.(map[string]any)
 		v, w := writerOf(x), writerOf(y)

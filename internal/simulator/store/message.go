@@ -5,6 +5,8 @@ import (
 
 	"google.golang.org/protobuf/types/known/structpb"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // Message is the object as functions receive it. It is made once for each version and must not be changed.
@@ -34,7 +36,7 @@ func encode(value any, earlier encoding) (*structpb.Value, error) {
 	if earlier.message == nil {
 		return structpb.NewValue(value)
 	}
-	if Same(value, earlier.value) {
+	if untyped.Same(value, earlier.value) {
 		return earlier.message, nil
 	}
 	switch value := value.(type) {

@@ -2,7 +2,6 @@ package store
 
 import (
 	"cmp"
-	"iter"
 	"maps"
 	"reflect"
 	"slices"
@@ -11,6 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // Key names one object.
@@ -54,56 +55,7 @@ func (k Key) Resource() schema.GroupResource {
 
 // Object of a key with some content, which may have more metadata.
 func (k Key) Object(content map[string]any) *unstructured.Unstructured {
-	object := &unstructured.Unstructured{Object: maps.Clone(content)}
-	if content == nil {
-		object.Object = map[string]any{}
-	}
-	object.SetGroupVersionKind(k.GVK)
-	object.SetName(k.Name)
-	if k.Namespace != "" {
-		object.SetNamespace(k.Namespace)
-	}
-	return object
-}
-
-// At reads a field without copying it. It is the zero value when the field is absent or of another type.
-func At[T any](object *unstructured.Unstructured, path ...string) T {
-	var out T
-	if object != nil {
-		value, _, _ := unstructured.NestedFieldNoCopy(object.Object, path...)
-		out, _ = value.(T)
-	}
-	return out
-}
-
-// Text is At for strings.
-func Text(object *unstructured.Unstructured, path ...string) string {
-	return At[string](object, path...)
-}
-
-// Items of a list of objects, such as the containers of a Pod.
-func Items(object *unstructured.Unstructured, path ...string) iter.Seq[map[string]any] {
-	return func(yield func(map[string]any) bool) {
-		for _, value := range At[[]any](object, path...) {
-			if item, ok := value.(map[string]any); ok && !yield(item) {
-				return
-			}
-		}
-	}
-}
-
-// Same says whether two JSON values are equal.
-func Same(a, b any) bool {
-	switch x := a.(type) {
-	case map[string]any:
-		y, ok := b.(map[string]any)
-		return ok && (address(x) == address(y) || maps.EqualFunc(x, y, Same))
-	case []any:
-		y, ok := b.([]any)
-		return ok && slices.EqualFunc(x, y, Same)
-	default:
-		return a == b
-	}
+	return untyped.New(k.GVK, k.Namespace, k.Name, content)
 }
 
 // address identifies a map. Go cannot compare maps with ==.
@@ -141,7 +93,7 @@ func copyValue(value any) any {
 // sameExcept compares two maps without some of their keys.
 func sameExcept(a, b map[string]any, ignored ...string) bool {
 	for key, value := range a {
-		if other, found := b[key]; !slices.Contains(ignored, key) && (!found || !Same(value, other)) {
+		if other, found := b[key]; !slices.Contains(ignored, key) && (!found || !untyped.Same(value, other)) {
 			return false
 		}
 	}

@@ -9,6 +9,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // Config of a store.
@@ -94,7 +96,7 @@ func (s *Store) sorted(wanted func(Key) bool) []*unstructured.Unstructured {
 // ByUID finds an object by its identity. It is nil when there is none.
 func (s *Store) ByUID(uid types.UID) *unstructured.Unstructured {
 	for _, r := range s.records {
-		if Text(r.object, "metadata", "uid") == string(uid) {
+		if untyped.Text(r.object, "metadata", "uid") == string(uid) {
 			return r.object
 		}
 	}

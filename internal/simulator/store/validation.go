@@ -12,6 +12,8 @@ import (
 	"k8s.io/client-go/applyconfigurations"
 	"k8s.io/client-go/kubernetes/scheme"
 	"sigs.k8s.io/structured-merge-diff/v7/typed"
+
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // Check says why the API server would refuse to create an object of a built-in kind, as far as the store knows its rules. Other
@@ -46,7 +48,7 @@ func validate(key Key, before, after *unstructured.Unstructured) error {
 		return nil
 	}
 	for _, path := range immutable(key.GVK.Kind) {
-		if value := At[any](after, path...); !Same(At[any](before, path...), value) {
+		if value := untyped.At[any](after, path...); !untyped.Same(untyped.At[any](before, path...), value) {
 			return NewInvalid(key, "%s: Invalid value: %v: field is immutable", strings.Join(path, "."), value)
 		}
 	}
@@ -74,24 +76,24 @@ func oneController(key Key, after *unstructured.Unstructured) error {
 		return nil
 	}
 	return NewInvalid(key, `metadata.ownerReferences: Invalid value: [%v]: Only one reference can have Controller set to true. Found "true" in references for %s and %s`,
-		At[any](after, "metadata", "ownerReferences"), controllers[0], controllers[1])
+		untyped.At[any](after, "metadata", "ownerReferences"), controllers[0], controllers[1])
 }
 
 func validatePod(key Key, before, after *unstructured.Unstructured) error {
 	index := 0
-	for content := range Items(after, "spec", "containers") {
+	for content := range untyped.Items(after, "spec", "containers") {
 		container := &unstructured.Unstructured{Object: content}
-		if Text(container, "image") == "" {
+		if untyped.Text(container, "image") == "" {
 			return NewInvalid(key, "spec.containers[%d].image: Required value", index)
 		}
 		for _, name := range []string{"cpu", "memory"} {
-			if request, limit := Text(container, "resources", "requests", name), Text(container, "resources", "limits", name); greater(request, limit) {
+			if request, limit := untyped.Text(container, "resources", "requests", name), untyped.Text(container, "resources", "limits", name); greater(request, limit) {
 				return NewInvalid(key, "spec.containers[%d].resources.requests: Invalid value: %q: must be less than or equal to %s limit of %s", index, request, name, limit)
 			}
 		}
 		index++
 	}
-	if before == nil || Same(fixedPodSpec(before), fixedPodSpec(after)) {
+	if before == nil || untyped.Same(fixedPodSpec(before), fixedPodSpec(after)) {
 		return nil
 	}
 	return NewInvalid(key, "spec: Forbidden: pod updates may not change fields other than `spec.containers[*].image`,`spec.initContainers[*].image`,"+
@@ -100,9 +102,9 @@ func validatePod(key Key, before, after *unstructured.Unstructured) error {
 
 // fixedPodSpec leaves out what may change: images, and the node that the scheduler binds.
 func fixedPodSpec(pod *unstructured.Unstructured) map[string]any {
-	spec := maps.Clone(At[map[string]any](pod, "spec"))
+	spec := maps.Clone(untyped.At[map[string]any](pod, "spec"))
 	var containers []any
-	for container := range Items(pod, "spec", "containers") {
+	for container := range untyped.Items(pod, "spec", "containers") {
 		fixed := maps.Clone(container)
 		delete(fixed, "image")
 		containers = append(containers, fixed)
@@ -115,8 +117,8 @@ func fixedPodSpec(pod *unstructured.Unstructured) map[string]any {
 }
 
 func validatePVC(key Key, before, after *unstructured.Unstructured) error {
-	size := Text(after, "spec", "resources", "requests", "storage")
-	if bytes := At[int64](after, "spec", "resources", "requests", "storage"); bytes != 0 {
+	size := untyped.Text(after, "spec", "resources", "requests", "storage")
+	if bytes := untyped.At[int64](after, "spec", "resources", "requests", "storage"); bytes != 0 {
 		size = strconv.FormatInt(bytes, 10)
 	}
 	quantity, err := resource.ParseQuantity(size)
@@ -130,17 +132,17 @@ func validatePVC(key Key, before, after *unstructured.Unstructured) error {
 	}
 	// The binder names the volume, and the class is set later when there was no default one.
 	changeable := []string{"volumeName"}
-	if Text(before, "spec", "storageClassName") == "" {
+	if untyped.Text(before, "spec", "storageClassName") == "" {
 		changeable = append(changeable, "storageClassName")
 	}
-	old, spec := At[map[string]any](before, "spec"), At[map[string]any](after, "spec")
-	bound := Text(before, "status", "phase") == "Bound"
+	old, spec := untyped.At[map[string]any](before, "spec"), untyped.At[map[string]any](after, "spec")
+	bound := untyped.Text(before, "status", "phase") == "Bound"
 	switch {
 	case sameExcept(old, spec, changeable...):
 		return nil
 	case !bound, !sameExcept(old, spec, slices.Concat(changeable, []string{"resources"})...):
 		return NewInvalid(key, "spec: Forbidden: spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims")
-	case greater(Text(before, "status", "capacity", "storage"), size):
+	case greater(untyped.Text(before, "status", "capacity", "storage"), size):
 		return NewInvalid(key, "spec.resources.requests.storage: Forbidden: field can not be less than status.capacity")
 	}
 	return nil
@@ -148,9 +150,9 @@ func validatePVC(key Key, before, after *unstructured.Unstructured) error {
 
 // validateService: several ports need names, and no two ports have the same name or number.
 func validateService(key Key, after *unstructured.Unstructured) error {
-	ports := At[[]any](after, "spec", "ports")
+	ports := untyped.At[[]any](after, "spec", "ports")
 	names, numbers := map[any]bool{}, map[string]bool{}
-	for port := range Items(after, "spec", "ports") {
+	for port := range untyped.Items(after, "spec", "ports") {
 		name, number, index := port["name"], fmt.Sprint(port["protocol"], port["port"]), len(numbers)
 		switch {
 		case len(ports) > 1 && (name == nil || name == ""):

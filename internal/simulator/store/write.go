@@ -7,6 +7,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // Verb of a write.
@@ -143,7 +145,7 @@ func expected(key Key, live, sent *unstructured.Unstructured) error {
 func withStatus(object, other *unstructured.Unstructured) *unstructured.Unstructured {
 	out := &unstructured.Unstructured{Object: maps.Clone(object.Object)}
 	delete(out.Object, subresourceStatus)
-	if status := At[any](other, subresourceStatus); status != nil {
+	if status := untyped.At[any](other, subresourceStatus); status != nil {
 		out.Object[subresourceStatus] = status
 	}
 	return out
@@ -159,7 +161,7 @@ func (s *Store) write(r Request) (*unstructured.Unstructured, error) {
 	}
 	s.keepServerFields(before, after)
 	setDefaults(before, after)
-	if r.DryRun && before != nil && Same(before.Object, after.Object) {
+	if r.DryRun && before != nil && untyped.Same(before.Object, after.Object) {
 		return before, nil // Clients that try the same again remember the answer.
 	}
 	r.Object = after
@@ -169,7 +171,7 @@ func (s *Store) write(r Request) (*unstructured.Unstructured, error) {
 	if err := validate(r.Key, before, after); err != nil {
 		return nil, err
 	}
-	if before != nil && Same(before.Object, after.Object) {
+	if before != nil && untyped.Same(before.Object, after.Object) {
 		return before, nil
 	}
 	s.stampManager(r)
@@ -206,10 +208,10 @@ func (s *Store) store(r Request, outcome Outcome) *unstructured.Unstructured {
 
 // keepServerFields sets the metadata that only the server changes.
 func (s *Store) keepServerFields(before, after *unstructured.Unstructured) {
-	metadata := At[map[string]any](after, "metadata")
+	metadata := untyped.At[map[string]any](after, "metadata")
 	for _, field := range []string{"uid", "resourceVersion", "generation", "creationTimestamp", "deletionTimestamp", "deletionGracePeriodSeconds"} {
 		delete(metadata, field)
-		if value := At[any](before, "metadata", field); value != nil {
+		if value := untyped.At[any](before, "metadata", field); value != nil {
 			metadata[field] = value
 		}
 	}
@@ -247,10 +249,10 @@ func (a applied) stands(live, intent *unstructured.Unstructured, by applier, web
 	switch {
 	case live == a.result:
 		return true
-	case webhooks && live.GetKind() == kindPod, !Same(ownedFields(live, by), ownedFields(a.result, by)):
+	case webhooks && live.GetKind() == kindPod, !untyped.Same(ownedFields(live, by), ownedFields(a.result, by)):
 		return false
 	case by.subresource == subresourceStatus:
-		return Same(live.Object[subresourceStatus], a.result.Object[subresourceStatus])
+		return untyped.Same(live.Object[subresourceStatus], a.result.Object[subresourceStatus])
 	}
 	return !specChanged(a.result, live) &&
 		sameExcept(metadataOf(live), metadataOf(a.result), "resourceVersion", "generation", "managedFields")
@@ -259,14 +261,14 @@ func (a applied) stands(live, intent *unstructured.Unstructured, by applier, web
 // specChanged since an earlier version of an object. The node of a Pod does not count: the scheduler sets it.
 func specChanged(before, after *unstructured.Unstructured) bool {
 	if after.GetKind() == kindPod {
-		return !sameExcept(At[map[string]any](before, "spec"), At[map[string]any](after, "spec"), "nodeName")
+		return !sameExcept(untyped.At[map[string]any](before, "spec"), untyped.At[map[string]any](after, "spec"), "nodeName")
 	}
 	return !sameExcept(before.Object, after.Object, "metadata", subresourceStatus)
 }
 
 // ownedFields are the fields that a manager has applied and still owns.
 func ownedFields(object *unstructured.Unstructured, by applier) any {
-	for entry := range Items(object, "metadata", "managedFields") {
+	for entry := range untyped.Items(object, "metadata", "managedFields") {
 		if writerOf(entry) == (writer{by.manager, string(metav1.ManagedFieldsOperationApply), by.subresource}) {
 			return entry[fieldsV1]
 		}
@@ -275,5 +277,5 @@ func ownedFields(object *unstructured.Unstructured, by applier) any {
 }
 
 func metadataOf(object *unstructured.Unstructured) map[string]any {
-	return At[map[string]any](object, "metadata")
+	return untyped.At[map[string]any](object, "metadata")
 }

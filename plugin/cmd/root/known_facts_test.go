@@ -10,6 +10,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/plugin/live"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
 	"github.com/function-chroma/function-chroma/test/support/level"
@@ -29,7 +30,7 @@ func TestReplaceBacksUpDespiteFastClock(t *testing.T) {
 		if len(r.backups) > 1 && !reported {
 			reported = true
 			demo, ahead := r.demo().DeepCopy(), r.Cluster.Now().Add(30*time.Second).UTC().Format(time.RFC3339)
-			store.At[map[string]any](demo, "status")["backup"] = map[string]any{"snapshot": "bbbb0001", "time": ahead}
+			untyped.At[map[string]any](demo, "status")["backup"] = map[string]any{"snapshot": "bbbb0001", "time": ahead}
 			if _, err := r.Store().Update(demo, store.Options{Manager: "test", Subresource: "status"}); err != nil {
 				t.Error(err)
 			}

@@ -12,7 +12,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/finding"
-	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
 	"github.com/function-chroma/function-chroma/test/support/golden"
@@ -303,7 +303,7 @@ func TestMissingSecret(t *testing.T) {
 	const message = `The spec is invalid. spec.access.tokensSecret: no Secret "demo-tokens" exists.`
 	server.Edit("Chroma", "demo", func(u *unstructured.Unstructured) {
 		_ = unstructured.SetNestedField(u.Object, "demo-tokens", "spec", "access", "tokensSecret", "name")
-		for condition := range store.Items(u, "status", "conditions") {
+		for condition := range untyped.Items(u, "status", "conditions") {
 			if condition["type"] == string(finding.UpgradeBlocked) {
 				condition["status"], condition["reason"], condition["message"] = "True", string(finding.InvalidSpec), message
 			}

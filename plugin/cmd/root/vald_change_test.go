@@ -12,7 +12,7 @@ import (
 
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/internal/exit"
-	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/plugin/live"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
 	"github.com/function-chroma/function-chroma/test/support/golden"
@@ -25,12 +25,12 @@ func TestAllowValdChange(t *testing.T) {
 		return func(s *fixture.Server) { s.Edit(valdv1.Kind, "demo", change) }
 	}
 	newer := edit(func(vor *unstructured.Unstructured) {
-		store.At[map[string]any](vor, "spec", "vectorEngine", "vald", "agent", "ngt")["dimension"] = int64(128)
+		untyped.At[map[string]any](vor, "spec", "vectorEngine", "vald", "agent", "ngt")["dimension"] = int64(128)
 		vor.SetGeneration(vor.GetGeneration() + 1)
 	})
 	halfWritten := edit(func(vor *unstructured.Unstructured) {
 		vor.SetGeneration(vor.GetGeneration() + 1)
-		store.At[map[string]any](vor, "status")["observedGeneration"] = vor.GetGeneration()
+		untyped.At[map[string]any](vor, "status")["observedGeneration"] = vor.GetGeneration()
 	})
 	annotated := edit(func(vor *unstructured.Unstructured) {
 		vor.SetAnnotations(map[string]string{valdv1.AnnotationAllowChange: "old"})

@@ -14,7 +14,7 @@ import (
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/finding"
-	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/live"
 	"github.com/function-chroma/function-chroma/plugin/render"
@@ -97,7 +97,7 @@ func withCluster(ctx context.Context, client *cluster.Client, change render.Vald
 	plan, err := valdPlanOf(func(withPermissions bool) ([]v1.Condition, error) {
 		answer, err := v.Ask(ctx, client, func(xr *unstructured.Unstructured) error {
 			change.ApplyTo(xr, withPermissions)
-			if !store.Same(xr.Object["spec"], v.XR.Object["spec"]) {
+			if !untyped.Same(xr.Object["spec"], v.XR.Object["spec"]) {
 				xr.SetGeneration(xr.GetGeneration() + 1)
 			}
 			return nil

@@ -16,7 +16,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/settings"
-	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/package/cluster"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
 )
@@ -98,8 +98,8 @@ func EncodedInput(object *unstructured.Unstructured) string {
 		return object.GetAnnotations()[cluster.AnnotationInput]
 	case "DeploymentRuntimeConfig":
 		path := []string{"spec", "deploymentTemplate", "spec", "template", "spec", "containers"}
-		for container := range store.Items(object, path...) {
-			for variable := range store.Items(&unstructured.Unstructured{Object: container}, "env") {
+		for container := range untyped.Items(object, path...) {
+			for variable := range untyped.Items(&unstructured.Unstructured{Object: container}, "env") {
 				if value, _ := variable["value"].(string); variable["name"] == "CHROMA_INPUT" {
 					return value
 				}

@@ -12,6 +12,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/shared/protocol"
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/preview"
 )
@@ -142,7 +143,7 @@ func changeOf(change store.Change) string {
 	switch {
 	case change.Key.GVK.Kind == "Node":
 		return ""
-	case change.Key.GVK.Kind == "Pod" && store.Text(change.After, "metadata", "labels", values.LabelName) == values.ChartName:
+	case change.Key.GVK.Kind == "Pod" && untyped.Text(change.After, "metadata", "labels", values.LabelName) == values.ChartName:
 		return "" // The simulator has only some Pods of a Vald.
 	case change.Outcome == store.OutcomeCreated:
 		return "created " + name

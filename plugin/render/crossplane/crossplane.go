@@ -20,6 +20,7 @@ import (
 	"github.com/function-chroma/function-chroma/apis/definition"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/plugin/preview"
 )
 
@@ -52,8 +53,8 @@ func (c Case) Write(parent string) (string, error) {
 func (c Case) name() string {
 	namespace, name := c.Composite.GetNamespace(), c.Composite.GetName()
 	if namespace == "" {
-		namespace = store.Text(c.Composite, "spec", "claimRef", "namespace")
-		name = store.Text(c.Composite, "spec", "claimRef", "name")
+		namespace = untyped.Text(c.Composite, "spec", "claimRef", "namespace")
+		name = untyped.Text(c.Composite, "spec", "claimRef", "name")
 	}
 	return strings.Join([]string{strings.ToLower(c.Composite.GetKind()), namespace, name}, "_")
 }
@@ -87,7 +88,7 @@ func (c Case) composition(file string) ([]byte, error) {
 	input := map[string]any{"apiVersion": "chroma.fn.crossplane.io/v1beta1", "kind": "Input"}
 	maps.Copy(input, c.Settings)
 	input["checks"] = map[string]any{"mode": "Disabled"}
-	for step := range store.Items(composition, "spec", "pipeline") {
+	for step := range untyped.Items(composition, "spec", "pipeline") {
 		step["input"] = input
 	}
 	return encode(composition)
@@ -112,7 +113,7 @@ func encode(objects ...*unstructured.Unstructured) ([]byte, error) {
 func withoutValues(secret *unstructured.Unstructured) *unstructured.Unstructured {
 	out := store.KeyOf(secret).Object(nil)
 	for _, field := range []string{"data", "stringData"} {
-		if authority := store.Text(secret, field, chroma.KeyCA); authority != "" {
+		if authority := untyped.Text(secret, field, chroma.KeyCA); authority != "" {
 			out.Object[field] = map[string]any{chroma.KeyCA: authority}
 		}
 	}

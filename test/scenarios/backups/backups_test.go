@@ -10,6 +10,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/test/support/faults"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -68,7 +69,7 @@ func TestBackupsFromFirstToLast(t *testing.T) {
 
 			w.removeBackup()
 			w.expect(finding.BackupReady, "Unknown BackupDisabled")
-			if last := store.Text(w.composite(), "status", "backup", "snapshot"); w.job() != nil || last != "bbbb" {
+			if last := untyped.Text(w.composite(), "status", "backup", "snapshot"); w.job() != nil || last != "bbbb" {
 				t.Errorf("want no CronJob and the backup bbbb, got %v and %q", w.job(), last)
 			}
 			if diff := cmp.Diff(before, w.running()); diff != "" {

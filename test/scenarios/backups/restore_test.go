@@ -18,6 +18,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/test/support/faults"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -50,13 +51,13 @@ func createWith(t *testing.T, of system, backup string, r *repository, more ...s
 }
 
 func (w *world) restore(field string) string {
-	return store.Text(w.composite(), "status", "restore", field)
+	return untyped.Text(w.composite(), "status", "restore", field)
 }
 
 // ask for a restore, and let no time pass.
 func (w *world) ask(request chroma.RestoreRequest) {
 	w.t.Helper()
-	request.ID, request.Of, request.RepositorySecret = store.Text(w.composite(), "status", "nextRestoreID"), name, "repository"
+	request.ID, request.Of, request.RepositorySecret = untyped.Text(w.composite(), "status", "nextRestoreID"), name, "repository"
 	text, err := json.Marshal(request)
 	w.must(err)
 	w.must(w.Annotate(w.kind, namespace, name, chroma.AnnotationRestore, string(text)))
@@ -288,7 +289,7 @@ func TestLostVolumeIsFilled(t *testing.T) {
 	w := createWith(t, singleNode, onCreate, r)
 	w.wait()
 	service := w.Get(store.Kind("v1", "Service"), namespace, "demo-rw").GetUID()
-	request := chroma.RestoreRequest{Snapshot: "aaaa", LostPVC: store.Text(w.composite(), "status", "pvcUID")}
+	request := chroma.RestoreRequest{Snapshot: "aaaa", LostPVC: untyped.Text(w.composite(), "status", "pvcUID")}
 	w.request(request)
 	w.expectInUse("Unknown RestoreRefused", "whose server is ready")
 

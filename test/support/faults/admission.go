@@ -8,6 +8,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // Refusal of writes by the API server.
@@ -77,7 +78,7 @@ func (f hooks) Admit(request *store.Request) error {
 	if f.webhook == nil || !seen || (request.Before != nil && !f.webhookUpdates) {
 		return nil
 	}
-	for container := range store.Items(request.Object, "spec", "containers") {
+	for container := range untyped.Items(request.Object, "spec", "containers") {
 		if image, ok := container["image"].(string); ok {
 			container["image"] = f.webhook(image)
 		}

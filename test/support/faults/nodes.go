@@ -8,6 +8,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 const (
@@ -44,7 +45,7 @@ func (f *Faults) TaintOutOfService(name string) error {
 const taintOutOfService = "node.kubernetes.io/out-of-service"
 
 func outOfService(node *unstructured.Unstructured) bool {
-	for taint := range store.Items(node, "spec", "taints") {
+	for taint := range untyped.Items(node, "spec", "taints") {
 		if taint["key"] == taintOutOfService {
 			return true
 		}
@@ -78,7 +79,7 @@ func (f *Faults) watchLost(lost *unstructured.Unstructured) {
 		if out {
 			options.GracePeriodSeconds = new(int64)
 		}
-		if store.Text(on, "spec", "nodeName") == lost.GetName() && (out || on.GetDeletionTimestamp() == nil) {
+		if untyped.Text(on, "spec", "nodeName") == lost.GetName() && (out || on.GetDeletionTimestamp() == nil) {
 			_ = f.cluster.Store().Delete(store.KeyOf(on), options)
 		}
 	}
@@ -87,11 +88,11 @@ func (f *Faults) watchLost(lost *unstructured.Unstructured) {
 // markUnready changes only the condition Ready of the Pods of a lost node, as Kubernetes does.
 func (f *Faults) markUnready(node string) {
 	for _, on := range f.cluster.Store().List(pod("", "").GVK, "") {
-		if status, _, _ := simulator.Condition(on, "Ready"); status != "True" || store.Text(on, "spec", "nodeName") != node {
+		if status, _, _ := simulator.Condition(on, "Ready"); status != "True" || untyped.Text(on, "spec", "nodeName") != node {
 			continue
 		}
 		changed := on.DeepCopy()
-		for condition := range store.Items(changed, "status", "conditions") {
+		for condition := range untyped.Items(changed, "status", "conditions") {
 			if condition["type"] == "Ready" {
 				condition["status"], condition["lastTransitionTime"] = "False", f.cluster.Now().Format(time.RFC3339)
 			}
@@ -142,7 +143,7 @@ func (f *Faults) EvictPod(namespace, name, phase string) bool {
 func (f *Faults) end(namespace, name string, fault simulator.ImageFault) bool {
 	key := pod(namespace, name)
 	o := f.cluster.Store().Peek(key)
-	for container := range store.Items(o, "status", "containerStatuses") {
+	for container := range untyped.Items(o, "status", "containerStatuses") {
 		if container["started"] == true {
 			f.ending[o.GetUID()] = fault
 			f.cluster.Run(simulator.Task{Controller: simulator.ActorKubelet, Key: key})

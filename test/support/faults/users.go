@@ -6,6 +6,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // ManagerSet is the field manager of kubectl set.
@@ -14,7 +15,7 @@ const ManagerSet = "kubectl-set"
 // SetImage of a Pod's first container, as kubectl set image does.
 func (f *Faults) SetImage(namespace, name, image string) error {
 	return f.cluster.Edit(pod("", "").GVK, namespace, name, ManagerSet, func(o *unstructured.Unstructured) {
-		for container := range store.Items(o, "spec", "containers") {
+		for container := range untyped.Items(o, "spec", "containers") {
 			container["image"] = image
 			break
 		}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // controlSet is one step of a StatefulSet with the default strategies, OrderedReady and RollingUpdate. It waits for each Pod
@@ -84,14 +85,14 @@ func (w *workload) controlDeployment() {
 
 // controlJob is one step of a Job with one completion.
 func (w *workload) controlJob() {
-	if store.At[any](w.object, "status", "conditions") != nil {
+	if untyped.At[any](w.object, "status", "conditions") != nil {
 		return // Its end is final.
 	}
 	const backoffLimit = 6
 	var failed int64
 	var active *unstructured.Unstructured
 	for _, pod := range w.pods {
-		switch store.Text(pod, "status", "phase") {
+		switch untyped.Text(pod, "status", "phase") {
 		case "Succeeded":
 			w.reportJob("Complete", map[string]any{"succeeded": int64(1)})
 			return
@@ -99,7 +100,7 @@ func (w *workload) controlJob() {
 			failed++
 		default:
 			active = pod
-			for container := range store.Items(pod, "status", "containerStatuses") {
+			for container := range untyped.Items(pod, "status", "containerStatuses") {
 				restarts, _ := container["restartCount"].(int64)
 				failed += restarts
 			}
@@ -148,7 +149,7 @@ func (w *workload) report() {
 		w.writeStatus(status)
 		return
 	}
-	replicas, current := int64(w.replicas), store.Text(w.object, "status", "currentRevision")
+	replicas, current := int64(w.replicas), untyped.Text(w.object, "status", "currentRevision")
 	status["replicas"] = int64(len(w.pods))
 	if current == "" || (updated == replicas && available == replicas && int64(len(w.pods)) == replicas) {
 		current = w.revision

@@ -6,6 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 const (
@@ -40,11 +41,11 @@ func (w *Workloads) listMembers(key store.Key) {
 		for _, pod := range w.cluster.Store().List(kindPod(), key.Namespace) {
 			if pod.GetLabels()["member-type"]+"-memberlist" == list.GetName() && ready(pod) {
 				members = append(members, map[string]any{
-					"member_id": pod.GetName(), "member_ip": store.Text(pod, "status", "podIP"), "member_node_name": store.Text(pod, "spec", "nodeName"),
+					"member_id": pod.GetName(), "member_ip": untyped.Text(pod, "status", "podIP"), "member_node_name": untyped.Text(pod, "spec", "nodeName"),
 				})
 			}
 		}
-		if store.Same(members, store.At[any](list, "spec", "members")) {
+		if untyped.Same(members, untyped.At[any](list, "spec", "members")) {
 			continue
 		}
 		written := store.KeyOf(list).Object(map[string]any{"spec": map[string]any{"members": members}})

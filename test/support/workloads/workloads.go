@@ -16,6 +16,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/test/support/faults"
 )
 
@@ -64,11 +65,11 @@ func (w *Workloads) admit(r *store.Request) error {
 	if r.Verb == store.VerbDelete {
 		return nil
 	}
-	if r.Key.GVK == kindPod() && store.Text(r.Object, "status", "phase") == "Running" && store.Text(r.Object, "status", "podIP") == "" {
+	if r.Key.GVK == kindPod() && untyped.Text(r.Object, "status", "phase") == "Running" && untyped.Text(r.Object, "status", "podIP") == "" {
 		w.addresses++
 		return unstructured.SetNestedField(r.Object.Object, fmt.Sprintf("10.1.%d.%d", w.addresses/250, w.addresses%250+1), "status", "podIP")
 	}
-	role := store.Key{GVK: r.Key.GVK.GroupVersion().WithKind("Role"), Namespace: r.Key.Namespace, Name: store.Text(r.Object, "roleRef", "name")}
+	role := store.Key{GVK: r.Key.GVK.GroupVersion().WithKind("Role"), Namespace: r.Key.Namespace, Name: untyped.Text(r.Object, "roleRef", "name")}
 	if r.Before == nil && r.Key.GVK.Kind == "RoleBinding" && w.cluster.Store().Peek(role) == nil {
 		return store.NewNotFound(role)
 	}
@@ -99,9 +100,9 @@ func (w *Workloads) reconcile(key store.Key) {
 	if live == nil || live.GetDeletionTimestamp() != nil {
 		return
 	}
-	template, _ := json.Marshal(store.At[any](live, "spec", "template")) //nolint:errchkjson // It came from JSON.
+	template, _ := json.Marshal(untyped.At[any](live, "spec", "template")) //nolint:errchkjson // It came from JSON.
 	of := &workload{Workloads: w, object: live, replicas: 1, revision: fmt.Sprintf("%x", sha256.Sum256(template))[:8]}
-	if replicas, given := store.At[any](live, "spec", "replicas").(int64); given {
+	if replicas, given := untyped.At[any](live, "spec", "replicas").(int64); given {
 		of.replicas = int(replicas)
 	}
 	for _, pod := range w.cluster.Store().List(kindPod(), key.Namespace) {
@@ -123,7 +124,7 @@ func (w *Workloads) reconcile(key store.Key) {
 
 // create a Pod of the template.
 func (w *workload) create(name string) {
-	template := &unstructured.Unstructured{Object: store.At[map[string]any](w.object, "spec", "template")}
+	template := &unstructured.Unstructured{Object: untyped.At[map[string]any](w.object, "spec", "template")}
 	pod := store.Key{GVK: kindPod(), Namespace: w.object.GetNamespace(), Name: name}.Object(map[string]any{"spec": template.Object["spec"]})
 	labels := template.GetLabels()
 	labels[labelRevision] = w.revision
@@ -158,5 +159,5 @@ func ready(pod *unstructured.Unstructured) bool {
 }
 
 func ended(pod *unstructured.Unstructured) bool {
-	return slices.Contains([]string{"Failed", "Succeeded"}, store.Text(pod, "status", "phase"))
+	return slices.Contains([]string{"Failed", "Succeeded"}, untyped.Text(pod, "status", "phase"))
 }

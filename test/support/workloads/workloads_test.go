@@ -14,6 +14,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/test/support/faults"
 	"github.com/function-chroma/function-chroma/test/support/workloads"
 )
@@ -57,7 +58,7 @@ func object(kind schema.GroupVersionKind, namespace, name string, content map[st
 }
 
 func imageOf(pod *unstructured.Unstructured) string {
-	for container := range store.Items(pod, "spec", "containers") {
+	for container := range untyped.Items(pod, "spec", "containers") {
 		image, _ := container["image"].(string)
 		return image
 	}
@@ -116,7 +117,7 @@ func TestStatefulSetCreatesPodsInOrder(t *testing.T) {
 		t.Errorf("a template rolls: -want, +got:\n%s", diff)
 	}
 	set := c.Get(kindStatefulSet(), simulator.Namespace, "query")
-	if current, update := store.Text(set, "status", "currentRevision"), store.Text(set, "status", "updateRevision"); current == "" || current != update {
+	if current, update := untyped.Text(set, "status", "currentRevision"), untyped.Text(set, "status", "updateRevision"); current == "" || current != update {
 		t.Errorf("the roll-out is over: current revision %q, update revision %q", current, update)
 	}
 }
@@ -158,7 +159,7 @@ func TestDeploymentReplacesUnreadyPod(t *testing.T) {
 			t.Errorf("want ready Pods of the new template, got %v", podsOf(c, "frontend"))
 		}
 	}
-	status := store.At[map[string]any](c.Get(kindDeployment(), simulator.Namespace, "frontend"), "status")
+	status := untyped.At[map[string]any](c.Get(kindDeployment(), simulator.Namespace, "frontend"), "status")
 	if status["replicas"] != int64(2) || status["updatedReplicas"] != int64(2) || status["availableReplicas"] != int64(2) {
 		t.Errorf("status: got %v", status)
 	}
@@ -183,7 +184,7 @@ func TestJobs(t *testing.T) {
 			must(t, c.Apply(workloadOf(kind, "migration", older, 0, nil)))
 			c.Advance(time.Hour)
 			got := ""
-			for _, o := range store.At[[]any](c.Get(kind, simulator.Namespace, "migration"), "status", "conditions") {
+			for _, o := range untyped.At[[]any](c.Get(kind, simulator.Namespace, "migration"), "status", "conditions") {
 				got = o.(map[string]any)["type"].(string)
 			}
 			if got != tc.want {
@@ -205,7 +206,7 @@ func TestSysDBListsMembers(t *testing.T) {
 	})
 	members := func() []string {
 		out := []string{}
-		for _, o := range store.At[[]any](c.Get(kindMemberList(), simulator.Namespace, list.GetName()), "spec", "members") {
+		for _, o := range untyped.At[[]any](c.Get(kindMemberList(), simulator.Namespace, list.GetName()), "spec", "members") {
 			out = append(out, o.(map[string]any)["member_id"].(string))
 		}
 		return out
