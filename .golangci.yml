@@ -63,6 +63,34 @@ linters:
         plugin:
           files: ['${base-path}/plugin/**', '!$test']
           deny: [*agent]
+        # The plugin predicts what the function does, and explains it. This list may shrink, but must not grow.
+        plugin-function:
+          files: ['${base-path}/plugin/**', '!$test']
+          list-mode: lax
+          deny: [*function]
+          allow:
+          - github.com/function-chroma/function-chroma/function/composition$
+          - github.com/function-chroma/function-chroma/function/composition/observe$
+          - github.com/function-chroma/function-chroma/function/decider/distributed$
+          - github.com/function-chroma/function-chroma/function/decider/distributed/chart$
+          - github.com/function-chroma/function-chroma/function/decider/singlenode$
+          - github.com/function-chroma/function-chroma/function/decider/singlenode/growth$
+          - github.com/function-chroma/function-chroma/function/decider/singlenode/objects$
+          - github.com/function-chroma/function-chroma/function/decider/vald$
+          - github.com/function-chroma/function-chroma/function/decider/vald/release$
+          - github.com/function-chroma/function-chroma/function/decider/vald/restarts$
+          - github.com/function-chroma/function-chroma/function/decider/vald/values$
+          - github.com/function-chroma/function-chroma/function/feature/backup$
+          - github.com/function-chroma/function-chroma/function/feature/compaction$
+          - github.com/function-chroma/function-chroma/function/feature/gateway$
+          - github.com/function-chroma/function-chroma/function/shared/access$
+          - github.com/function-chroma/function-chroma/function/shared/admission$
+          - github.com/function-chroma/function-chroma/function/shared/ledger$
+          - github.com/function-chroma/function-chroma/function/shared/nodes$
+          - github.com/function-chroma/function-chroma/function/shared/previous$
+          - github.com/function-chroma/function-chroma/function/shared/protocol$
+          - github.com/function-chroma/function-chroma/function/shared/reconcile$
+          - github.com/function-chroma/function-chroma/function/shared/workload$
         commands:
           files:
           - '${base-path}/plugin/*/**'
