@@ -164,7 +164,7 @@ func TestLostPVCStaysLostAfterUpgrade(t *testing.T) {
 				if diff := cmp.Diff([]any{"False PVCLost", []string(nil)}, []any{r.condition("ServerReady"), r.disturbances()}); diff != "" {
 					t.Fatalf("ServerReady and writes: -want, +got:\n%s", diff)
 				}
-				if got := store.Text(r.xr(), "status", "pvcUID"); got != lost {
+				if got := untyped.Text(r.xr(), "status", "pvcUID"); got != lost {
 					t.Errorf("status.pvcUID: want %q, got %q", lost, got)
 				}
 
