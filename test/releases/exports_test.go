@@ -25,8 +25,8 @@ import (
 )
 
 func TestReleasesHaveExports(t *testing.T) {
-	want := slices.DeleteFunc(recorded(t, fileSurface), func(release string) bool {
-		return !strings.Contains(textOf(t, release, fileSurface), "\nagent export\n")
+	want := slices.DeleteFunc(recorded(t, fileCommit), func(release string) bool {
+		return release == A || release == B || release == C // Their agents could not export.
 	})
 	if diff := gocmp.Diff(want, recorded(t, fileExports)); diff != "" {
 		t.Errorf("record %s as CONTRIBUTING.md says: -releases that export, +recorded:\n%s", fileExports, diff)

@@ -79,7 +79,12 @@ func TestUpgradeDisturbsNothing(t *testing.T) {
 					t.Errorf("the status lacks %v", tc.field)
 				}
 				for field, before := range untyped.At[map[string]any](objects.composite(name), "status") {
-					if untyped.At[any](r.xr(), "status", field) == nil {
+					now := untyped.At[any](r.xr(), "status", field)
+					if to := map[string]string{"claimUID": "pvcUID", "acceptedClaim": "acceptedPVC"}[field]; to != "" {
+						if moved := untyped.At[any](r.xr(), "status", to); now != nil || moved != before {
+							t.Errorf("want %v only in status.%s, got %v there, and %v in status.%s", before, to, moved, now, field)
+						}
+					} else if now == nil {
 						t.Errorf("status.%s is gone. It was %v", field, before)
 					}
 				}

@@ -203,7 +203,12 @@ func (s stored) inputOf(t *testing.T, xr *unstructured.Unstructured) *structpb.S
 	if step.Input == nil {
 		return nil
 	}
-	input, err := structpb.NewStruct(step.Input)
+	settings := maps.Clone(step.Input)
+	if section, found := settings["claims"]; found { // The changelog asks for this step before the upgrade.
+		settings["pvcs"] = section
+		delete(settings, "claims")
+	}
+	input, err := structpb.NewStruct(settings)
 	if err != nil {
 		t.Fatal(err)
 	}
