@@ -18,7 +18,7 @@ import (
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
-// The variables are those of restic 0.19 that belong to no store.
+// The variables are those of restic 0.20 that belong to no store.
 func TestVariablesHideNoBackup(t *testing.T) {
 	skip.Below(t, level.Merge)
 	c, repository := newClient(t)
@@ -40,6 +40,7 @@ func TestVariablesHideNoBackup(t *testing.T) {
 		"Copy":         each(missing, "RESTIC_FROM_REPOSITORY", "RESTIC_FROM_REPOSITORY_FILE", "RESTIC_FROM_PASSWORD", "RESTIC_FROM_PASSWORD_FILE", "RESTIC_FROM_PASSWORD_COMMAND", "RESTIC_FROM_KEY_HINT"),
 		"OldCopy":      each(missing, "RESTIC_REPOSITORY2", "RESTIC_REPOSITORY_FILE2", "RESTIC_PASSWORD2", "RESTIC_PASSWORD_FILE2", "RESTIC_PASSWORD_COMMAND2", "RESTIC_KEY_HINT2"),
 		"Tuning":       {"RESTIC_COMPRESSION=max", "RESTIC_PACK_SIZE=64", "RESTIC_READ_CONCURRENCY=4", "RESTIC_PROGRESS_FPS=60"},
+		"Comparison":   each("true", "RESTIC_IGNORE_CTIME", "RESTIC_IGNORE_INODE"),
 		"Features":     {"RESTIC_FEATURES=of-a-later-version"},
 		"Debug":        {"DEBUG_LOG=" + missing, "DEBUG_FUNCS=*", "DEBUG_FILES=*", "RESTIC_DEBUG_STACKTRACE_SIGINT=1"},
 	} {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -62,9 +63,9 @@ func (f *Failure) Error() string {
 // damagedLock never ends by itself, and can be that of a running deletion.
 const damagedLock = "invalid lock file"
 
-// damagedKey matches restic's messages for an empty or changed file config or key.
+// damagedKey matches restic's messages for an empty, shortened or changed file config or key.
 var damagedKey = regexp.MustCompile(
-	`config file has zero size|config or key \w+ is damaged|LoadRaw\(<key/\w+>\): invalid data`)
+	`config file has zero size|invalid data in config file|config or key \w+ is damaged|LoadRaw\(<key/\w+>\): invalid data`)
 
 // causeOf a Failure. It can have credentials.
 func causeOf(err error) string {
@@ -112,6 +113,18 @@ func IsArchived(err error) bool { return archived.MatchString(causeOf(err)) }
 func IsRefusedDeletion(err error) bool {
 	failure, ok := errors.AsType[*Failure](err)
 	return ok && failure.undeleted != ""
+}
+
+// failedSnapshot matches restic's message for a snapshot whose file is damaged or gone. It has only the start of the ID.
+var failedSnapshot = regexp.MustCompile(`failed to load snapshot ([0-9a-f]{8})`)
+
+// UnreadableSnapshot says whether restic has stopped at a snapshot that it cannot read. The index is that of the snapshot in ids, or -1.
+func UnreadableSnapshot(err error, ids []string) (index int, stopped bool) {
+	named := failedSnapshot.FindStringSubmatch(causeOf(err))
+	if named == nil {
+		return -1, false
+	}
+	return slices.IndexFunc(ids, func(id string) bool { return strings.HasPrefix(id, named[1]) }), true
 }
 
 // IsDamage says whether Check has found damage. restic has the same exit code for a store that fails.

@@ -11,10 +11,11 @@ import (
 	"github.com/function-chroma/function-chroma/internal/report"
 )
 
-// Snapshots decodes restic's list into a slice. restic leaves out the snapshots that it cannot read, and still
-// succeeds. Its cache would hide them.
-func (c Client) Snapshots(ctx context.Context, into any) error {
-	output, err := c.run(ctx, "snapshots", "--no-lock", "--no-cache")
+// Snapshots decodes all snapshots, or those with some IDs, into a slice. It fails at the first one that restic cannot read: see
+// UnreadableSnapshot. restic reads five snapshots at a time, but with IDs it reads them one by one, in their order.
+func (c Client) Snapshots(ctx context.Context, into any, ids ...string) error {
+	// The cache would hide a damaged file.
+	output, err := c.run(ctx, append([]string{"snapshots", "--no-lock", "--no-cache"}, ids...)...)
 	if err != nil {
 		return err
 	}

@@ -133,6 +133,7 @@ func TestLostKeyOrConfigIsNamed(t *testing.T) {
 	}{
 		"NoConfig":      {"config", os.Remove, "has lost its file config"},
 		"EmptyConfig":   {"config", empty, "is damaged"},
+		"TornConfig":    {"config", func(path string) error { return os.Truncate(path, 10) }, "is damaged"},
 		"FlippedConfig": {"config", flip, "is damaged"},
 		"NoKey":         {"keys/*", os.Remove, "has lost its key"},
 		"EmptyKey":      {"keys/*", empty, "is damaged"},

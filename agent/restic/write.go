@@ -6,6 +6,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+
+	"k8s.io/apimachinery/pkg/util/sets"
 )
 
 // Files to save as a snapshot.
@@ -81,9 +83,26 @@ func (c Client) forget(ctx context.Context, ids []string, flags ...string) error
 		return err
 	}
 	for some := range slices.Chunk(ids, 10_000) { // A command line has a limit.
-		if _, err := c.run(ctx, slices.Concat([]string{"forget", "--prune"}, flags, some)...); err != nil {
+		if err := c.forgetExisting(ctx, some, flags); err != nil {
 			return err
 		}
+	}
+	return nil
+}
+
+// forgetExisting leaves out the snapshots that another program has deleted since the listing. With one of them, restic deletes nothing.
+func (c Client) forgetExisting(ctx context.Context, ids, flags []string) error {
+	for len(ids) > 0 {
+		_, err := c.run(ctx, slices.Concat([]string{"forget", "--prune"}, flags, ids)...)
+		failed, _ := UnreadableSnapshot(err, ids)
+		if failed < 0 {
+			return err
+		}
+		stored, listErr := c.SnapshotIDs(ctx)
+		if listErr != nil || slices.Contains(stored, ids[failed]) {
+			return err
+		}
+		ids = sets.List(sets.New(ids...).Intersection(sets.New(stored...)))
 	}
 	return nil
 }

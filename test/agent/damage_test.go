@@ -211,6 +211,40 @@ func TestTornStepStopsNoBackups(t *testing.T) {
 	r.wantPresent()
 }
 
+func TestUnreadableSnapshotIsNamedAndStopsRetention(t *testing.T) {
+	skip.Below(t, level.Merge)
+	f := start(t, 0)
+	secret := f.store.secret("demo", password)
+	add(t, f.chroma, f.collection, 0, 10)
+	first := f.mustBackup(t, secret).Snapshot
+	add(t, f.chroma, f.collection, 10, 10)
+	name := "snapshots/" + f.mustBackup(t, secret).Snapshot
+	file := filepath.Join(f.store.folder, "buckets", "backups", "demo", name)
+	must(t, flip(file))
+	restore := func(id string, code int, parts ...string) {
+		t.Helper()
+		wantEnd(t, secret, []string{"restore", "--folder=" + t.TempDir(), "--of=apps/demo", "--snapshot=" + id}, code, parts...)
+	}
+
+	if got := wantBackups(t, secret, 10)[0].RepositoryDamage; !strings.Contains(got, name) {
+		t.Errorf("want the list to name %s, got %q", name, got)
+	}
+	restore("latest", 1, name, "may be the latest backup")
+	restore(first, 0, "Restored the backup "+first[:8])
+
+	add(t, f.chroma, f.collection, 20, 10)
+	saved := f.mustSave(t, secret, "--keep=last=1")
+	if !strings.Contains(saved.RepositoryDamage, name) || saved.ProvenAt == nil {
+		t.Errorf("want a proven backup that names %s, got %+v", name, saved)
+	}
+	wantBackups(t, secret, 10, 30)
+	restore("latest", 0, "Restored the backup "+saved.Snapshot[:8])
+
+	must(t, os.Remove(file))
+	f.mustBackup(t, secret, "--keep=last=1")
+	wantBackups(t, secret, 30)
+}
+
 // The data does not change, so a second upload alone would use the damaged pack again.
 func TestDamagedDataIsSavedAnew(t *testing.T) {
 	f := start(t, 0)
