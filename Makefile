@@ -211,7 +211,7 @@ chart-parity: $(BIN)/chart-render ## Compare distributed Chroma with its Helm ch
 	go run ./test/chartparity -checkout '$(CHART)' -version '$(VERSION)' -render $(BIN)/chart-render
 
 .PHONY: vald-parity
-vald-parity: ## Compare the schema and the default template of ValdRelease with Vald: CHECKOUT=<checkout of Vald v1.8.0>.
+vald-parity: ## Compare the schema and the default template of ValdRelease with Vald: CHECKOUT=<checkout of Vald v1.8.1>.
 	VALD_CHECKOUT='$(abspath $(or $(CHECKOUT),$(error Set CHECKOUT to a checkout of Vald)))' $(TEST) -count=1 -run EqualsCheckout ./function/decider/vald/release ./function/decider/vald/config
 
 .PHONY: sim

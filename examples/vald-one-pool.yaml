@@ -40,7 +40,7 @@ spec:
       overlay:
         spec:
           defaults:
-            image: {tag: v1.8.0}
+            image: {tag: v1.8.1}
             observability: {enabled: false} # It needs an OpenTelemetry collector.
           # The small CPU requests leave room for Kubernetes, Crossplane and the Vald Helm Operator.
           agent:

@@ -46,7 +46,7 @@ spec:
         spec:
           defaults:
             image:
-              tag: v1.8.0
+              tag: v1.8.1
             time_zone: UTC
           agent:
             minReplicas: 4

@@ -49,7 +49,7 @@ jobs:
     - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       with: {persist-credentials: false}
     - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-      with: {repository: vdaas/vald, ref: v1.8.0, path: .cache/original, persist-credentials: false}
+      with: {repository: vdaas/vald, ref: v1.8.1, path: .cache/original, persist-credentials: false}
     - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
       with: {go-version: '1.27', check-latest: true}
     - run: sudo env "PATH=$PATH" "NIGHT=$GITHUB_RUN_NUMBER" .ci/run make e2e RUN=TestVald E2E_VALD_IMAGES=docker.io E2E_VALD_CHECKOUT=.cache/original
@@ -149,7 +149,7 @@ jobs:
           commit: 93652ec0869489b803fe1682427fc02bd47bec14
           target: chart-parity CHART=.cache/original VERSION=93652ec
         - repository: vdaas/vald
-          commit: v1.8.0
+          commit: v1.8.1
           target: vald-parity CHECKOUT=.cache/original
     steps:
     - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1

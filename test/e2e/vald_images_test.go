@@ -23,7 +23,7 @@ import (
 
 // Each image of Vald gets both tags, so that a test can change the image.
 const (
-	valdTag      = "v1.8.0"
+	valdTag      = "v1.8.1"
 	otherValdTag = "nightly"
 )
 

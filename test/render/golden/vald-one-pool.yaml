@@ -141,7 +141,7 @@ spec:
       whenUnsatisfiable: DoNotSchedule
   defaults:
     image:
-      tag: v1.8.0
+      tag: v1.8.1
     logging:
       format: raw
       level: warn

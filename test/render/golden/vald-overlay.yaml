@@ -137,7 +137,7 @@ spec:
     topologySpreadConstraints: []
   defaults:
     image:
-      tag: v1.8.0
+      tag: v1.8.1
     logging:
       format: raw
       level: warn

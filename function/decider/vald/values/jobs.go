@@ -56,7 +56,7 @@ func (v Values) AgentImage() string {
 	return v.Text("agent.image.repository", "vdaas/vald-agent-ngt") + ":" + v.AgentTag()
 }
 
-// AgentTag returns the tag of the agents' image.
+// AgentTag returns the tag of the agents' image. Without a tag in the values, the installed chart decides, and its version is unknown.
 func (v Values) AgentTag() string {
 	return v.Text("agent.image.tag", v.Text("defaults.image.tag", "v1.8.0"))
 }

@@ -5,7 +5,7 @@ sharedNamespace: "false"
 
 # These defaults are what a ValdRelease of the tests can lack.
 defaults:
-  image: {tag: v1.8.0}
+  image: {tag: v1.8.1}
 agent:
   enabled: true
   minReplicas: 0
