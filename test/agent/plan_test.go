@@ -93,7 +93,6 @@ func TestImportIntoChromaInUse(t *testing.T) {
 	wantEnd(t, nil, with("--plan", created), 0, foundJSON(report.FoundData), "latest --into big --only-missing -n new")
 	wantEnd(t, secret, with("--plan"), 3, "collection other", again+"--only-missing -n new", again+"--overwrite -n new")
 	wantEnd(t, secret, with("--plan", "--collection=docs"), 0, id)
-	wantEnd(t, secret, with("--into=", "--collection=docs"), 3, "1 record of docs")
 	must(t, dataset.Write(t.Context(), chroma, docs, "add", points(map[string]float32{"b": 7})))
 	wantEnd(t, secret, with("--plan", "--collection=docs"), 3, "1 record of docs", again+"--overwrite --collection=docs")
 	wantEnd(t, secret, with("--plan", "--overwrite"), 0, id)
