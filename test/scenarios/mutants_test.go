@@ -325,6 +325,9 @@ func unannotated(object *unstructured.Unstructured, keys ...string) map[string]s
 
 func ending(object *unstructured.Unstructured) bool { return object.GetDeletionTimestamp() != nil }
 
+// isServerPod finds the Pod among its neighbours. That answer does not say whether a Pod is ending.
+func isServerPod(object *unstructured.Unstructured) bool { return object.GetName() == chroma.PodName("demo") }
+
 func recordKeys() []string {
 	return []string{
 		chroma.AnnotationDataVersion, chroma.AnnotationDataProduct, chroma.AnnotationDataVersionUnknown, chroma.AnnotationDataRecord,
@@ -335,7 +338,7 @@ func recordKeys() []string {
 // vanish a Pod that is being deleted.
 func vanish(w *seen) {
 	w.hide(chroma.RolePod, ending)
-	w.hide("neighbours", ending)
+	w.hide("neighbours", isServerPod)
 	if w.pod() != nil && ending(w.pod()) {
 		delete(w.Observed, chroma.RolePod)
 	}
@@ -401,7 +404,7 @@ func mutants() map[string]mutant {
 		"ForgetTheNamespaceOfTheRequiredPod": {
 			reason: "Without a namespace Crossplane answers that there is no such Pod, even while it ends, and only the question for neighbours is left to find it.",
 			breaks: ruleOneServer, story: newerAsked,
-			observe: func(w *seen) { w.hide("neighbours", ending) },
+			observe: func(w *seen) { w.hide("neighbours", isServerPod) },
 			answer:  func(_ *seen, a *reconcile.Result) { withoutNamespace(a, "Pod") },
 		},
 		"ForgetTheNamespaceOfTheRequiredPVC": {
