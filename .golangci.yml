@@ -159,7 +159,7 @@ linters:
       - fieldalignment # Fields are in reading order.
       - shadow # Inner scopes declare their own err.
     lll:
-      line-length: 120
+      line-length: 160
     misspell:
       ignore-rules: [clas, defualt] # Typing errors of users, in tests.
     nolintlint:
@@ -215,47 +215,8 @@ linters:
     # Tests repeat values, contain generated keys and run programs that they built.
     - path: _test\.go$
       linters: [dupl, errcheck, errchkjson, forcetypeassert, gochecknoglobals, gocognit, gosec, musttag, perfsprint, protogetter, unparam, wrapcheck]
-    # These packages have longer lines. Remove a package when you have wrapped it, and add none.
-    - {linters: [lll], path: '^(agent|apis|function)/[^/]+$'}
-    - {linters: [lll], path: '^agent/(proxy|gateway|volume)/[^/]+$'}
-    - {linters: [lll], path: '^agent/proxy/harm/[^/]+$'}
-    - {linters: [lll], path: '^agent/volume/(chromadb|deleted|erase|filesystem|hnsw|log|repair|sqlite|state)/[^/]+$'}
-    - {linters: [lll], path: '^apis/(definition|generate)/[^/]+$'}
-    - {linters: [lll], path: '^apis/chroma/v1alpha1/[^/]+$'}
-    - {linters: [lll], path: '^apis/definition/validation/[^/]+$'}
-    - {linters: [lll], path: '^apis/input/v1beta1/[^/]+$'}
-    - {linters: [lll], path: '^apis/vald/v1/[^/]+$'}
-    - {linters: [lll], path: '^function/(composition|server)/[^/]+$'}
-    - {linters: [lll], path: '^function/composition/(observe|respond|schema)/[^/]+$'}
-    - {linters: [lll], path: '^function/decider/(distributed|vald)/[^/]+$'}
-    - {linters: [lll], path: '^function/decider/distributed/(chart|checks)/[^/]+$'}
-    - {linters: [lll], path: '^function/decider/distributed/chart/(v52ce844|v93652ec)/[^/]+$'}
-    - {linters: [lll], path: '^function/decider/vald/(config|health|hold|lifecycle|release|values)/[^/]+$'}
-    - {linters: [lll], path: '^function/shared/(admission|previous|protocol|reconcile)/[^/]+$'}
-    - {linters: [lll], path: '^internal/(arguments|cluster|compatibility|coverage|finding|history|hosts|image|quantity)/[^/]+$'}
-    - {linters: [lll], path: '^internal/(report|settings|token|transfer|valdclient|versions)/[^/]+$'}
-    - {linters: [lll], path: '^internal/transfer/(archive|chromaapi|paging|valdstore)/[^/]+$'}
-    - {linters: [lll], path: '^package/(build|cluster|setup)/[^/]+$'}
-    - {linters: [lll], path: '^plugin/(change|factory|job|kubectl-chroma|lint|live|manifest|render|simulator|status)/[^/]+$'}
-    - {linters: [lll], path: '^plugin/terminal/[^/]+$'}
-    - {linters: [lll], path: '^plugin/api/v1/[^/]+$'}
-    - {linters: [lll], path: '^plugin/cmd/(allow|backup|check|compact|completion|copying|create|deletion|explain)/[^/]+$'}
-    - {linters: [lll], path: '^plugin/cmd/(history|incident|install|lint|logs|portforward|repair|report|restart|restore)/[^/]+$'}
-    - {linters: [lll], path: '^plugin/cmd/(root|token|uninstall|upgrade|volume)/[^/]+$'}
-    - {linters: [lll], path: '^plugin/live/(target|valdprobe)/[^/]+$'}
-    - {linters: [lll], path: '^plugin/manifest/pipeline/[^/]+$'}
-    - {linters: [lll], path: '^plugin/preview/trace/[^/]+$'}
-    - {linters: [lll], path: '^plugin/lint/valdlint/[^/]+$'}
-    - {linters: [lll], path: '^internal/simulator/store/[^/]+$'}
-    - {linters: [lll], path: '^test/(chartparity|demo|history|releases|trial)/[^/]+$'}
-    - {linters: [lll], path: '^test/chartparity/comparison/[^/]+$'}
-    - {linters: [lll], path: '^test/e2e/(cluster|component|images|vald)/[^/]+$'}
-    - {linters: [lll], path: '^test/e2e/vald/standin/[^/]+$'}
-    - {linters: [lll], path: '^test/releases/record/[^/]+$'}
-    - {linters: [lll], path: '^test/support/(argo|bulk|dataset|fakeapi|faults|fixture|mounted|permission|recordings)/[^/]+$'}
-    - {linters: [lll], path: '^test/support/(requests|server|skip|stores|valdrelease|workloads)/[^/]+$'}
-    - {linters: [lll], path: '^test/trial/(cmd|newformat|power)/[^/]+$'}
-    - path: _test\.go$
+    # controller-gen reads a marker only from one line.
+    - source: '^\s*// \+kubebuilder:'
       linters: [lll]
     # Tests run their own programs and files, and report the context themselves.
     - path: ^test/

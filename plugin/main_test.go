@@ -54,7 +54,8 @@ func repository(count int) []string {
 		if i%10 == 9 {
 			namespace = fmt.Sprintf("distributed-%d", i)
 			spec = fmt.Sprintf("  mode: distributed\n  distributed:\n    version: 93652ec\n    postgres: {host: postgres-%d, credentialsSecret: {name: postgres}}\n"+
-				"    objectStorage: {s3: {bucket: bucket-%[1]d, region: eu-west-1, credentialsSecret: {name: s3}}}\n    queryService: {replicas: %d}\n", i, 1+random.IntN(5))
+				"    objectStorage: {s3: {bucket: bucket-%[1]d, region: eu-west-1, credentialsSecret: {name: s3}}}\n    queryService: {replicas: %d}\n",
+				i, 1+random.IntN(5))
 		}
 		files[i] = fmt.Sprintf("---\napiVersion: chroma.chromadotnet.org/v1alpha1\nkind: Chroma\nmetadata: {name: db-%d, namespace: %s}\nspec:\n%s"+
 			"---\napiVersion: v1\nkind: Secret\nmetadata: {name: secret-%[1]d, namespace: %[2]s}\n", i, namespace, spec)

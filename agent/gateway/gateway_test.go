@@ -128,16 +128,18 @@ func TestLostConnections(t *testing.T) {
 		steps string
 		want  want
 	}{
-		"WriteBeforeContinue":     {"POST", "/add", "{}", "closes 200", want{ok, []string{"POST", "POST{}"}}},
-		"WriteToOldAddress":       {"POST", "/add", "{}", "silent 200", want{ok, []string{"POST", "POST{}"}}},
-		"WriteToAgentAlone":       {"POST", "/add", "{}", "refuses refuses refuses refuses 200", want{ok, []string{"POST", "POST", "POST", "POST", "POST{}"}}},
-		"WriteAfterContinue":      {"POST", "/add", "{}", "drops", want{lost, []string{"POST{}"}}},
-		"WriteLostBehindAgent":    {"POST", "/add", "{}", "fails", want{lost, []string{"POST{}"}}},
-		"ErrorOfServer":           {"POST", "/add", "{}", "503", want{answer{Status: 503}, []string{"POST{}"}}},
-		"UnknownRoute":            {"POST", "/new", "{}", "closes", want{lost, []string{"POST"}}},
-		"WriteWithoutBody":        {"POST", "/add", "", "closes", want{lost, []string{"POST"}}},
-		"Query":                   {"POST", "/query", "{}", "drops fails 200", want{ok, []string{"POST{}", "POST{}", "POST{}"}}},
-		"QueryThatEndsAgent":      {"POST", "/query", "{}", "drops drops drops", want{answer{Status: 502, Message: lostRead}, []string{"POST{}", "POST{}", "POST{}"}}},
+		"WriteBeforeContinue":  {"POST", "/add", "{}", "closes 200", want{ok, []string{"POST", "POST{}"}}},
+		"WriteToOldAddress":    {"POST", "/add", "{}", "silent 200", want{ok, []string{"POST", "POST{}"}}},
+		"WriteToAgentAlone":    {"POST", "/add", "{}", "refuses refuses refuses refuses 200", want{ok, []string{"POST", "POST", "POST", "POST", "POST{}"}}},
+		"WriteAfterContinue":   {"POST", "/add", "{}", "drops", want{lost, []string{"POST{}"}}},
+		"WriteLostBehindAgent": {"POST", "/add", "{}", "fails", want{lost, []string{"POST{}"}}},
+		"ErrorOfServer":        {"POST", "/add", "{}", "503", want{answer{Status: 503}, []string{"POST{}"}}},
+		"UnknownRoute":         {"POST", "/new", "{}", "closes", want{lost, []string{"POST"}}},
+		"WriteWithoutBody":     {"POST", "/add", "", "closes", want{lost, []string{"POST"}}},
+		"Query":                {"POST", "/query", "{}", "drops fails 200", want{ok, []string{"POST{}", "POST{}", "POST{}"}}},
+		"QueryThatEndsAgent": {
+			"POST", "/query", "{}", "drops drops drops", want{answer{Status: 502, Message: lostRead}, []string{"POST{}", "POST{}", "POST{}"}},
+		},
 		"CrashBehindAgent":        {"POST", "/get", "{}", "crashes", want{crashed, []string{"POST{}"}}},
 		"CatalogDuringCrash":      {"GET", "", "", "drops 200", want{ok, []string{"GET", "GET"}}},
 		"ForkAfterContinue":       {"POST", "/fork", "{}", "drops", want{lost, []string{"POST{}"}}},
@@ -231,7 +233,8 @@ func play(connection net.Conn, steps <-chan string, got chan<- string, failingPr
 func TestWithoutServer(t *testing.T) {
 	s := start(t, server.FreeAddress(t), 300*time.Millisecond)
 	unavailable := func(message string) answer { return answer{Status: 503, RetryAfter: "5", Message: message} }
-	timeout := unavailable("The Chroma server did not answer within 300ms. The request changed nothing. Try again later. If this lasts, run kubectl chroma status.")
+	timeout := unavailable("The Chroma server did not answer within 300ms. The request changed nothing. " +
+		"Try again later. If this lasts, run kubectl chroma status.")
 	for name, test := range map[string]struct {
 		token, method, path string
 		want                answer
@@ -242,7 +245,9 @@ func TestWithoutServer(t *testing.T) {
 		"Probe":     {"", "GET", proxy.Heartbeat, unavailable("The Chroma server is away. The gateway holds only requests with a token.")},
 		"WrongToken": {
 			"wrong", "GET", collection,
-			answer{Status: 401, Message: "This Chroma needs a valid token, and the token of the request is unknown or revoked. A new token can take some minutes to work."},
+			answer{
+				Status: 401, Message: "This Chroma needs a valid token, and the token of the request is unknown or revoked. A new token can take some minutes to work.",
+			},
 		},
 	} {
 		if diff := cmp.Diff(test.want, s.send(t.Context(), test.token, test.method, test.path, nil)); diff != "" {
@@ -283,7 +288,10 @@ func TestLimitsOfHeldRequests(t *testing.T) {
 		says string
 	}{
 		"Number": {MostHeld, 100, 100, "The Chroma server is away or busy, and the gateway holds 1000 requests. Your token or address has the most of them."},
-		"Size":   {2, (MostBytes - ReservedBytes) / 2, 1 << 20, "The gateway must keep this body until the Chroma server takes it, but has no room for it. It holds 96 MiB in all, and no body above 48 MiB."},
+		"Size": {
+			2, (MostBytes - ReservedBytes) / 2, 1 << 20,
+			"The gateway must keep this body until the Chroma server takes it, but has no room for it. It holds 96 MiB in all, and no body above 48 MiB.",
+		},
 	} {
 		full := answer{
 			Status: 503, RetryAfter: "5",
@@ -393,7 +401,10 @@ func TestBusyServerHoldsRequests(t *testing.T) {
 		go s.send(t.Context(), "valid", "GET", collection, nil)
 		<-arrived
 	}
-	want := answer{Status: 503, RetryAfter: "5", Message: "The Chroma server is busy: this request has waited behind others for 300ms. The request changed nothing. Try again later."}
+	want := answer{
+		Status: 503, RetryAfter: "5",
+		Message: "The Chroma server is busy: this request has waited behind others for 300ms. The request changed nothing. Try again later.",
+	}
 	if diff := cmp.Diff(want, s.send(t.Context(), "valid", "GET", collection, nil)); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
 	}

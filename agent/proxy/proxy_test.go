@@ -134,12 +134,20 @@ func TestProxy(t *testing.T) {
 			request: "POST " + collection + "%2fadd/query HTTP/1.1\nHost: a\nX-Chroma-Token: " + reader + "\n\n",
 			want:    want{Status: 400, Seen: Request{Client: "reader.report", Operation: "collection_query", Collection: "c1%2fadd"}},
 		},
-		"HugeHeader":             {request: query + "X-Chroma-Token: " + strings.Repeat("a", largestHeaders+8<<10) + "\n\n{}", want: want{Status: 431}},
-		"LengthAndChunks":        {request: query + "Transfer-Encoding: chunked\nX-Chroma-Token: " + reader + "\n\n0\r\n\r\n", want: want{Status: 200, Forwarded: "POST " + collection + "/query ", Seen: operation("reader.report", "collection_query")}},
-		"TwoLengths":             {request: query + "Content-Length: 3\nX-Chroma-Token: " + reader + "\n\n{}", want: want{Status: 400}},
-		"SpaceBeforeColon":       {request: query + "Transfer-Encoding : chunked\nX-Chroma-Token: " + reader + "\n\n{}", want: want{Status: 400}},
-		"UnknownEncoding":        {request: query + "Transfer-Encoding: xchunked\nX-Chroma-Token: " + reader + "\n\n{}", want: want{Status: 501}},
-		"SecondRequestInTheBody": {request: strings.Replace(query, "Length: 2", "Length: 22", 1) + "X-Chroma-Token: " + reader + "\n\nPOST /api/v2/reset 1.1", want: want{Status: 200, Forwarded: "POST " + collection + "/query POST /api/v2/reset 1.1", Seen: operation("reader.report", "collection_query")}},
+		"HugeHeader": {request: query + "X-Chroma-Token: " + strings.Repeat("a", largestHeaders+8<<10) + "\n\n{}", want: want{Status: 431}},
+		"LengthAndChunks": {
+			request: query + "Transfer-Encoding: chunked\nX-Chroma-Token: " + reader + "\n\n0\r\n\r\n", want: want{
+				Status: 200, Forwarded: "POST " + collection + "/query ", Seen: operation("reader.report", "collection_query"),
+			},
+		},
+		"TwoLengths":       {request: query + "Content-Length: 3\nX-Chroma-Token: " + reader + "\n\n{}", want: want{Status: 400}},
+		"SpaceBeforeColon": {request: query + "Transfer-Encoding : chunked\nX-Chroma-Token: " + reader + "\n\n{}", want: want{Status: 400}},
+		"UnknownEncoding":  {request: query + "Transfer-Encoding: xchunked\nX-Chroma-Token: " + reader + "\n\n{}", want: want{Status: 501}},
+		"SecondRequestInTheBody": {
+			request: strings.Replace(query, "Length: 2", "Length: 22", 1) + "X-Chroma-Token: " + reader + "\n\nPOST /api/v2/reset 1.1", want: want{
+				Status: 200, Forwarded: "POST " + collection + "/query POST /api/v2/reset 1.1", Seen: operation("reader.report", "collection_query"),
+			},
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var got want

@@ -48,7 +48,7 @@ version                    reads   nothing     GET    /api/v2/version
 const addedRoutes = `
 get_databases_by_ids          reads  databases  POST /api/v2/tenants/{tenant}/databases/batch/get
 get_database_by_id            reads  databases  GET  /api/v2/tenants/{tenant}/databases/by-id/{database_id}
-add_attached_function_input   writes server     POST /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/attached_functions/{name}/add_input
+add_attached_function_input writes server POST /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/attached_functions/{name}/add_input
 collection_conditional_commit writes records    POST /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/conditional/commit
 collection_conditional_get    reads  records    POST /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/conditional/get
 count_databases               reads  databases  GET  /api/v2/tenants/{tenant}/databases_count

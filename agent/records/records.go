@@ -20,8 +20,6 @@ import (
 )
 
 // Connector has the flags of each command that uses the API of a Chroma.
-//
-//nolint:lll // A tag has one line.
 type Connector struct {
 	RetryTimeout time.Duration `default:"5m" help:"How long to wait for a server that does not answer." name:"patience"`
 }

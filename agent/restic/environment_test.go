@@ -32,17 +32,22 @@ func TestVariablesHideNoBackup(t *testing.T) {
 		return variables
 	}
 	for name, variables := range map[string][]string{
-		"Host":         {"RESTIC_HOST=laptop"},
-		"Files":        {"RESTIC_REPOSITORY=", "RESTIC_REPOSITORY_FILE=" + fileWith(t, repository+"\n"), "RESTIC_PASSWORD=an0ther", "RESTIC_PASSWORD_FILE=" + fileWith(t, "correct-horse\n")},
+		"Host": {"RESTIC_HOST=laptop"},
+		"Files": {
+			"RESTIC_REPOSITORY=", "RESTIC_REPOSITORY_FILE=" + fileWith(t, repository+"\n"), "RESTIC_PASSWORD=an0ther",
+			"RESTIC_PASSWORD_FILE=" + fileWith(t, "correct-horse\n"),
+		},
 		"ForeignPaths": each(missing, "RESTIC_REPOSITORY_FILE", "RESTIC_PASSWORD_FILE", "RESTIC_PASSWORD_COMMAND"),
 		"Folders":      each(os.DevNull, "RESTIC_CACHE_DIR", "TMPDIR", "TMP"),
 		"KeyHint":      {"RESTIC_KEY_HINT=a"}, // Messages show no value of such a name, so they lose this letter.
-		"Copy":         each(missing, "RESTIC_FROM_REPOSITORY", "RESTIC_FROM_REPOSITORY_FILE", "RESTIC_FROM_PASSWORD", "RESTIC_FROM_PASSWORD_FILE", "RESTIC_FROM_PASSWORD_COMMAND", "RESTIC_FROM_KEY_HINT"),
-		"OldCopy":      each(missing, "RESTIC_REPOSITORY2", "RESTIC_REPOSITORY_FILE2", "RESTIC_PASSWORD2", "RESTIC_PASSWORD_FILE2", "RESTIC_PASSWORD_COMMAND2", "RESTIC_KEY_HINT2"),
-		"Tuning":       {"RESTIC_COMPRESSION=max", "RESTIC_PACK_SIZE=64", "RESTIC_READ_CONCURRENCY=4", "RESTIC_PROGRESS_FPS=60"},
-		"Comparison":   each("true", "RESTIC_IGNORE_CTIME", "RESTIC_IGNORE_INODE"),
-		"Features":     {"RESTIC_FEATURES=of-a-later-version"},
-		"Debug":        {"DEBUG_LOG=" + missing, "DEBUG_FUNCS=*", "DEBUG_FILES=*", "RESTIC_DEBUG_STACKTRACE_SIGINT=1"},
+		"Copy": each(missing, "RESTIC_FROM_REPOSITORY", "RESTIC_FROM_REPOSITORY_FILE", "RESTIC_FROM_PASSWORD",
+			"RESTIC_FROM_PASSWORD_FILE", "RESTIC_FROM_PASSWORD_COMMAND", "RESTIC_FROM_KEY_HINT"),
+		"OldCopy": each(missing, "RESTIC_REPOSITORY2", "RESTIC_REPOSITORY_FILE2", "RESTIC_PASSWORD2",
+			"RESTIC_PASSWORD_FILE2", "RESTIC_PASSWORD_COMMAND2", "RESTIC_KEY_HINT2"),
+		"Tuning":     {"RESTIC_COMPRESSION=max", "RESTIC_PACK_SIZE=64", "RESTIC_READ_CONCURRENCY=4", "RESTIC_PROGRESS_FPS=60"},
+		"Comparison": each("true", "RESTIC_IGNORE_CTIME", "RESTIC_IGNORE_INODE"),
+		"Features":   {"RESTIC_FEATURES=of-a-later-version"},
+		"Debug":      {"DEBUG_LOG=" + missing, "DEBUG_FUNCS=*", "DEBUG_FILES=*", "RESTIC_DEBUG_STACKTRACE_SIGINT=1"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			setVariables(t, variables...)
@@ -79,11 +84,15 @@ func TestVariablesReachStore(t *testing.T) {
 		want string
 	}{
 		"RegionOfAddress": {variables: []string{cluster, ireland}, want: "eu-west-1.amazonaws.com/config"},
-		"RegionOfSecret":  {variables: []string{cluster, "RESTIC_REPOSITORY=s3:http://s3.example.test/backups"}, regionOfSecret: "eu-north-1\n", want: "/eu-north-1/s3/aws4_request"},
-		"Session":         {variables: []string{ireland, "AWS_SESSION_TOKEN=t0ken"}, want: "Security-Token: t0ken"},
-		"UserAgent":       {variables: []string{ireland, "RESTIC_HTTP_USER_AGENT=search-team"}, want: "User-Agent: search-team"},
-		"Role":            {variables: []string{ireland, "RESTIC_AWS_ASSUME_ROLE_ARN=backups", "RESTIC_AWS_ASSUME_ROLE_STS_ENDPOINT=http://sts.example.test"}, want: "RoleArn=backups"},
-		"REST":            {variables: []string{"RESTIC_REPOSITORY=rest:http://rest.example.test/", "RESTIC_REST_USERNAME=a", "RESTIC_REST_PASSWORD=b"}, want: "Basic YTpi"},
+		"RegionOfSecret": {
+			variables: []string{cluster, "RESTIC_REPOSITORY=s3:http://s3.example.test/backups"}, regionOfSecret: "eu-north-1\n", want: "/eu-north-1/s3/aws4_request",
+		},
+		"Session":   {variables: []string{ireland, "AWS_SESSION_TOKEN=t0ken"}, want: "Security-Token: t0ken"},
+		"UserAgent": {variables: []string{ireland, "RESTIC_HTTP_USER_AGENT=search-team"}, want: "User-Agent: search-team"},
+		"Role": {
+			variables: []string{ireland, "RESTIC_AWS_ASSUME_ROLE_ARN=backups", "RESTIC_AWS_ASSUME_ROLE_STS_ENDPOINT=http://sts.example.test"}, want: "RoleArn=backups",
+		},
+		"REST": {variables: []string{"RESTIC_REPOSITORY=rest:http://rest.example.test/", "RESTIC_REST_USERNAME=a", "RESTIC_REST_PASSWORD=b"}, want: "Basic YTpi"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			ctx, stop := context.WithCancelCause(t.Context())

@@ -7,7 +7,8 @@ import (
 
 func TestMessageHasNoCredentials(t *testing.T) {
 	environment := []string{"AWS_SECRET_ACCESS_KEY=s3cret", "RESTIC_PASSWORD=horse", "HOME=/root", "EMPTY_TOKEN="}
-	problems := []byte("warning\n" + `{"message_type":"exit_error","code":1,"message":"Fatal: s3cret and horse in /root: Get \"https://a.example.org/b?restype=c&sig=aBc%3D\": EOF\nmore"}` + "\n")
+	problems := []byte("warning\n" +
+		`{"message_type":"exit_error","code":1,"message":"Fatal: s3cret and horse in /root: Get \"https://a.example.org/b?restype=c&sig=aBc%3D\": EOF\nmore"}` + "\n")
 	if got, want := withoutCredentials(message(problems), environment), `*** and *** in /root: Get "https://a.example.org/b?***": EOF`; got != want {
 		t.Errorf("want %q, got %q", want, got)
 	}

@@ -12,7 +12,6 @@ import (
 
 // Log is the flag of each command that ends with a result.
 type Log struct {
-	//nolint:lll // A tag has one line.
 	TerminationLog string `default:"/dev/termination-log" help:"File for the result, which the kubelet copies into the status of the Pod."`
 }
 

@@ -14,8 +14,6 @@ const PollInterval = 2 * time.Second
 
 // A Relay passes a changing status to the function. The kubelet reads the message when the container ends, and then
 // starts the container again.
-//
-//nolint:lll // A tag has one line.
 type Relay struct {
 	TerminationLog string `default:"/dev/termination-log"             help:"File for the status, which the kubelet copies into the status of the Pod."`
 	Relayed        string `default:"/tmp/function-chroma-status.json" help:"File that remembers the last status while a container restarts."`

@@ -119,7 +119,8 @@ func BenchmarkPrepareCollections(b *testing.B) {
 	}
 	for i := range 2000 {
 		chroma := client.New(running.URL)
-		collection, err := chroma.CreateCollection(b.Context(), client.Collection{Name: fmt.Sprint("user-", i), Configuration: []byte(`{"hnsw":{"sync_threshold":10}}`)})
+		collection, err := chroma.CreateCollection(b.Context(),
+			client.Collection{Name: fmt.Sprint("user-", i), Configuration: []byte(`{"hnsw":{"sync_threshold":10}}`)})
 		if err == nil {
 			err = chroma.Add(b.Context(), collection.ID, records)
 		}

@@ -123,7 +123,10 @@ func TestCopyCountsWritesInTheLog(t *testing.T) {
 	for _, entry := range []struct {
 		operation int
 		id        string
-	}{{chromadb.OpAdd, "new-1"}, {chromadb.OpAdd, "0"}, {chromadb.OpUpsert, "new-2"}, {chromadb.OpUpsert, "new-3"}, {chromadb.OpUpdate, "missing"}, {chromadb.OpDelete, "1"}, {chromadb.OpDelete, "missing"}} {
+	}{
+		{chromadb.OpAdd, "new-1"}, {chromadb.OpAdd, "0"}, {chromadb.OpUpsert, "new-2"}, {chromadb.OpUpsert, "new-3"},
+		{chromadb.OpUpdate, "missing"}, {chromadb.OpDelete, "1"}, {chromadb.OpDelete, "missing"},
+	} {
 		err := v.Exec(t.Context(), `INSERT INTO embeddings_queue (operation, topic, id, vector, encoding)
 			SELECT ?, topic, ?, vector, encoding FROM embeddings_queue WHERE vector IS NOT NULL LIMIT 1`, entry.operation, entry.id)
 		must(t, err)

@@ -28,7 +28,8 @@ func journalCause(disk filesystem.Space, prepared *v1alpha1.VolumeStatus) string
 	case prepared != nil && prepared.State == v1alpha1.VolumeDatabaseDamaged:
 		return "The agent did not switch the mode, because the database is damaged"
 	case prepared != nil && prepared.State == v1alpha1.VolumeNotChecked:
-		return "The agent did not switch the mode, because it could not check the data. Correct the cause, which the condition DataIntact shows, and restart the server"
+		return "The agent did not switch the mode, because it could not check the data. " +
+			"Correct the cause, which the condition DataIntact shows, and restart the server"
 	}
 	return "The agent switches the mode before the server starts, so restart the server"
 }

@@ -358,7 +358,8 @@ func TestOldEntriesGiveWayToMissingVectors(t *testing.T) {
 	n := startNightly(t, folder, 2000)
 	n.write(8)
 	n.number(`UPDATE embeddings_queue_config SET config_json_str = ?`, chromadb.SettingFor(true))
-	purged, err := n.chroma.CreateCollection(t.Context(), client.Collection{Name: "purged", Configuration: []byte(`{"hnsw":{"sync_threshold":100,"ef_construction":4}}`)})
+	purged, err := n.chroma.CreateCollection(t.Context(),
+		client.Collection{Name: "purged", Configuration: []byte(`{"hnsw":{"sync_threshold":100,"ef_construction":4}}`)})
 	must(t, err)
 	n.collection = purged.ID
 	n.write(1)

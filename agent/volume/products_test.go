@@ -281,7 +281,8 @@ func TestChromaStartsAfterUnappliedSparseWrites(t *testing.T) {
 	// A server that is killed between its two transactions leaves these entries.
 	execute(t, s.folder, fmt.Sprintf(`INSERT INTO embeddings_queue (topic, id, operation, vector, encoding, metadata) VALUES
 		('%[1]s', 'added', 0, x'0000803f0000803f', 'FLOAT32', '%[2]s'), ('%[1]s', 'added', 0, x'0000803f0000803f', 'FLOAT32', '{"ignored":1}'),
-		('%[1]s', 'changed', 1, NULL, 'FLOAT32', '{"removed":null}'), ('%[1]s', 'deleted', 3, NULL, 'FLOAT32', '{}'), ('%[1]s', 'missing', 1, NULL, 'FLOAT32', '%[2]s')`,
+		('%[1]s', 'changed', 1, NULL, 'FLOAT32', '{"removed":null}'), ('%[1]s', 'deleted', 3, NULL, 'FLOAT32', '{}'),
+		('%[1]s', 'missing', 1, NULL, 'FLOAT32', '%[2]s')`,
 		topic, words(7, "new")))
 	if status := s.start(testVersion); !strings.Contains(status.Message, `finished the last writes to "docs"`) {
 		t.Errorf("want a message about the writes, got %+v", status)

@@ -50,7 +50,8 @@ func TestWriteWithoutWALTakesNoLockBesideReader(t *testing.T) {
 		failure <- err
 	}()
 	reads, locks := 0, 0
-	for began := time.Now(); (reads < scaled(200) || writes.Load() == 0) && len(failure) == 0 && time.Since(began) < time.Minute; time.Sleep(2 * time.Millisecond) {
+	for began := time.Now(); (reads < scaled(200) || writes.Load() == 0) && len(failure) == 0 &&
+		time.Since(began) < time.Minute; time.Sleep(2 * time.Millisecond) {
 		read, writeLocked := readAndWatch(t, database)
 		if read {
 			reads++

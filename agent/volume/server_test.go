@@ -162,7 +162,8 @@ func fill(t *testing.T, chroma *client.Client, name string, first int) {
 			for k := range vector {
 				vector[k] = random.Float32()*2 - 1
 			}
-			records.IDs, records.Documents, records.Embeddings = append(records.IDs, fmt.Sprint(i)), append(records.Documents, &document), append(records.Embeddings, vector)
+			records.IDs, records.Documents, records.Embeddings = append(records.IDs, fmt.Sprint(i)),
+				append(records.Documents, &document), append(records.Embeddings, vector)
 		}
 		return records
 	}
@@ -345,7 +346,8 @@ func TestDamageWithoutLogLosesNoDocuments(t *testing.T) {
 	must(t, err)
 	records := client.Records{}
 	for id, record := range want["damaged"] {
-		records.IDs, records.Documents, records.Embeddings = append(records.IDs, id), append(records.Documents, &record.Document), append(records.Embeddings, record.Vector)
+		records.IDs, records.Documents, records.Embeddings = append(records.IDs, id),
+			append(records.Documents, &record.Document), append(records.Embeddings, record.Vector)
 	}
 	must(t, chroma.Upsert(t.Context(), collection.ID, records))
 	server.StopClean(t, running)

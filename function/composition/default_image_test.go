@@ -91,7 +91,8 @@ func (c *defaults) RunFunction(ctx context.Context, request *fnv1.RunFunctionReq
 func (c *defaults) configure(environment, input string) {
 	c.t.Helper()
 	var err error
-	if c.function, err = composition.New(logging.NewNopLogger(), settings.Environment{DefaultImage: environment}, func() time.Time { return c.Now() }); err != nil {
+	if c.function, err = composition.New(logging.NewNopLogger(), settings.Environment{DefaultImage: environment},
+		func() time.Time { return c.Now() }); err != nil {
 		c.t.Fatal(err)
 	}
 	c.images = map[string]any{"default": input}

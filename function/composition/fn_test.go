@@ -33,7 +33,10 @@ func TestMalformedRequestIsFatal(t *testing.T) {
 		"NoComposite": {reason: "Nothing to decide on.", want: "cannot read the request: it has no composite resource"},
 		"NoKind":      {reason: "Nothing says what it is.", xr: map[string]any{"metadata": map[string]any{"name": "demo"}}, want: "no apiVersion or kind"},
 		"NoName":      {reason: "Every object is named after it.", xr: changed(func(xr map[string]any) { delete(xr, "metadata") }), want: "has no metadata.name"},
-		"OtherKind":   {reason: "Another Composition refers to this function.", xr: changed(func(xr map[string]any) { xr["kind"] = "Cluster" }), want: "this function composes Chroma and ValdOperatorRelease"},
+		"OtherKind": {
+			reason: "Another Composition refers to this function.",
+			xr:     changed(func(xr map[string]any) { xr["kind"] = "Cluster" }), want: "this function composes Chroma and ValdOperatorRelease",
+		},
 		"NoQuantity": {reason: "The API refuses it; offline nobody did.",
 			xr:   changed(func(xr map[string]any) { xr["spec"] = map[string]any{"storage": map[string]any{"size": "ten"}} }),
 			want: "spec.storage.size"},
@@ -47,7 +50,10 @@ func TestMalformedRequestIsFatal(t *testing.T) {
 		"WrongType": {reason: "A list where an object belongs.",
 			xr:   changed(func(xr map[string]any) { xr["spec"] = map[string]any{"storage": []any{"10Gi"}} }),
 			want: "spec.storage"},
-		"UnknownInput": {reason: "A slip of the pen in the Composition.", xr: requests.Example(), input: map[string]any{"images": map[string]any{"defualt": "x"}}, want: `unknown field "images.defualt"`},
+		"UnknownInput": {
+			reason: "A slip of the pen in the Composition.",
+			xr:     requests.Example(), input: map[string]any{"images": map[string]any{"defualt": "x"}}, want: `unknown field "images.defualt"`,
+		},
 		"BadInput": {reason: "A value that cannot be.", xr: requests.Example(), input: map[string]any{"pvcs": map[string]any{"accessMode": "ReadWriteMany"}},
 			want: "pvcs.accessMode"},
 	}
@@ -108,7 +114,8 @@ func TestRequirementsHaveNamespace(t *testing.T) {
 			asked++
 			clusterScoped := selector.GetKind() == "Node" || selector.GetKind() == "StorageClass"
 			if (selector.GetNamespace() == "") != clusterScoped {
-				t.Errorf("requirement %q for %s has the namespace %q: without one an existing object is answered with nothing", name, selector.GetKind(), selector.GetNamespace())
+				t.Errorf("requirement %q for %s has the namespace %q: without one an existing object is answered with nothing",
+					name, selector.GetKind(), selector.GetNamespace())
 			}
 		}
 	}

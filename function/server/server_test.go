@@ -53,7 +53,10 @@ type serving struct {
 	stopped chan error
 }
 
-func serve(t *testing.T, run func(context.Context, *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error), creds credentials.TransportCredentials, grace time.Duration) serving {
+func serve(
+	t *testing.T, run func(context.Context, *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error),
+	creds credentials.TransportCredentials, grace time.Duration,
+) serving {
 	t.Helper()
 
 	ctx, cancel := context.WithCancel(t.Context())
@@ -211,8 +214,10 @@ func TestMetrics(t *testing.T) {
 	}
 
 	for reason, want := range map[string]string{
-		"The call should be counted.":             `grpc_server_handled_total{grpc_code="OK",grpc_method="RunFunction",grpc_service="apiextensions.fn.proto.v1.FunctionRunnerService",grpc_type="unary"} 1`,
-		"Its time should be measured.":            `grpc_server_handling_seconds_count{grpc_method="RunFunction",grpc_service="apiextensions.fn.proto.v1.FunctionRunnerService",grpc_type="unary"} 1`,
+		"The call should be counted.": `grpc_server_handled_total{grpc_code="OK",grpc_method="RunFunction",` +
+			`grpc_service="apiextensions.fn.proto.v1.FunctionRunnerService",grpc_type="unary"} 1`,
+		"Its time should be measured.": `grpc_server_handling_seconds_count{grpc_method="RunFunction",` +
+			`grpc_service="apiextensions.fn.proto.v1.FunctionRunnerService",grpc_type="unary"} 1`,
 		"Only refusals should be counted.":        "function_refusals_total{reason=\"Downgrade\"} 1\nfunction_refusals_total{reason=\"Fatal\"} 1\n# HELP",
 		"Memory of the process should be shown.":  "process_resident_memory_bytes ",
 		"Memory of the Go heap should be shown.":  "go_memstats_heap_inuse_bytes ",

@@ -33,9 +33,12 @@ func TestWrittenAsReleased(t *testing.T) {
 		"PrepareWithAll": {
 			&Prepare{
 				Folder: "/data", PVC: "u", Version: old, Known: []compatibility.Version{old, preview}, Last: preview, Unknown: true,
-				Annotation: map[string]string{v1alpha1.AnnotationAllowDowngrade: "a=b", v1alpha1.AnnotationAllowProductChange: "c", v1alpha1.AnnotationAllowFormatDowngrade: "", "other": "d"},
+				Annotation: map[string]string{
+					v1alpha1.AnnotationAllowDowngrade: "a=b", v1alpha1.AnnotationAllowProductChange: "c", v1alpha1.AnnotationAllowFormatDowngrade: "", "other": "d",
+				},
 			},
-			"prepare --folder=/data --pvc=u --version=chroma=1.4.1 --keep-log=false --known=chroma=1.4.1 --known=vecturadb=1.0.0-preview.2 --last=vecturadb=1.0.0-preview.2 --unknown " +
+			"prepare --folder=/data --pvc=u --version=chroma=1.4.1 --keep-log=false --known=chroma=1.4.1 " +
+				"--known=vecturadb=1.0.0-preview.2 --last=vecturadb=1.0.0-preview.2 --unknown " +
 				"--annotation=" + v1alpha1.AnnotationAllowProductChange + "=c --annotation=" + v1alpha1.AnnotationAllowDowngrade + "=a=b",
 		},
 		"Watch":  {&Watch{Folder: "/data"}, "watch --folder=/data"},

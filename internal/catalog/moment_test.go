@@ -76,7 +76,9 @@ func TestChooseAt(t *testing.T) {
 			all:      []Snapshot{older("a", "1", 7), older("b", "1", 9), older("c", "1", 13)},
 			examined: Examined{"b": hours(1, 8), "c": hours(12, 13)}, want: nearest("08", "12"),
 		},
-		"NoHistory":         {all: []Snapshot{older("a", "1", 11)}, examined: Examined{"a": {}}, want: refused + ", and no other time is known to work." + whole("a", "11")},
+		"NoHistory": {
+			all: []Snapshot{older("a", "1", 11)}, examined: Examined{"a": {}}, want: refused + ", and no other time is known to work." + whole("a", "11"),
+		},
 		"DownloadBeatsTags": {all: []Snapshot{covering("a", "1", 1, 11), covering("b", "1", 1, 12)}, examined: Examined{"a": {}}, want: "b"},
 		"FewDownloads": {
 			all:      []Snapshot{older("a", "1", 12), older("b", "1", 13), older("c", "1", 14), older("d", "1", 15)},

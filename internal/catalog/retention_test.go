@@ -25,21 +25,27 @@ func TestReasonsOfRetention(t *testing.T) {
 		last, lost        int
 		want              reasons
 	}{
-		"Policy":         {stored: []Snapshot{a, a3, b}, lineage: "x", last: 1, want: reasons{"a": DeletedByPolicy, "a3": DeletedByPolicy, "b": KeptForSteps}},
-		"AfterCompact":   {stored: []Snapshot{b, b6}, lineage: "y", last: 1, want: reasons{"b": DeletedByPolicy, "b6": DeletedByPolicy}},
-		"StepsGoOn":      {stored: []Snapshot{a, b}, meanwhile: []Snapshot{stepAt("a10", 10, 10, a)}, lineage: "x", last: 1, want: reasons{"a": KeptAsNewest, "a10": KeptAsNewest, "b": KeptForSteps}},
+		"Policy":       {stored: []Snapshot{a, a3, b}, lineage: "x", last: 1, want: reasons{"a": DeletedByPolicy, "a3": DeletedByPolicy, "b": KeptForSteps}},
+		"AfterCompact": {stored: []Snapshot{b, b6}, lineage: "y", last: 1, want: reasons{"b": DeletedByPolicy, "b6": DeletedByPolicy}},
+		"StepsGoOn": {
+			stored: []Snapshot{a, b}, meanwhile: []Snapshot{stepAt("a10", 10, 10, a)}, lineage: "x", last: 1,
+			want: reasons{"a": KeptAsNewest, "a10": KeptAsNewest, "b": KeptForSteps},
+		},
 		"CoveredSteps":   {stored: []Snapshot{a, a3, b}, want: reasons{"a": KeptByPolicy, "a3": DeletedAsReplaced, "b": KeptByPolicy}},
 		"CoveredInCopy":  {stored: []Snapshot{copied, a3, b}, want: reasons{"copy": KeptByPolicy, "a3": DeletedAsReplaced, "b": KeptByPolicy}},
 		"CoveredInterim": {stored: []Snapshot{interim(a), a3, b}, want: reasons{"a": DeletedAsReplaced, "a3": DeletedAsReplaced, "b": KeptByPolicy}},
 		"LaterSteps":     {stored: []Snapshot{interim(a), stepAt("a6", 6, 10, a), b}, want: reasons{"a": KeptByPolicy, "a6": KeptByPolicy, "b": KeptByPolicy}},
 		"ShortHistory":   {stored: []Snapshot{a, a3, fullAt("b", 5, 2, 10, "u", "x")}, want: reasons{"a": KeptByPolicy, "a3": KeptByPolicy, "b": KeptByPolicy}},
 		"OtherVolume":    {stored: []Snapshot{a, a3, fullAt("b", 5, 0, 10, "u", "y")}, want: reasons{"a": KeptByPolicy, "a3": KeptByPolicy, "b": KeptByPolicy}},
-		"NotYetProven":   {stored: []Snapshot{a, a3}, meanwhile: []Snapshot{fullAt("c", 10, 0, 10, "u", "x")}, last: 2, want: reasons{"a": KeptByPolicy, "a3": KeptByPolicy, "c": KeptAsNewest}},
-		"LostFull":       {stored: []Snapshot{a3}, want: reasons{"a3": DeletedWithoutFull}},
-		"Loss":           {stored: []Snapshot{a, b, b6}, last: 1, lost: 9, want: reasons{"a": DeletedByPolicy, "b": KeptForLoss, "b6": KeptForLoss}},
-		"Empty":          {stored: []Snapshot{a}, last: 1, lost: 10, want: reasons{"a": KeptBeforeEmpty}},
-		"WasUnreadable":  {stored: []Snapshot{a}, unreadable: []string{"b"}, meanwhile: []Snapshot{b}, last: 1, want: reasons{"a": KeptInDoubt, "b": KeptInDoubt}},
-		"OtherObject":    {stored: []Snapshot{fullAt("b", 5, 0, 10, "v", "x")}, last: 1, want: reasons{}},
+		"NotYetProven": {
+			stored: []Snapshot{a, a3}, meanwhile: []Snapshot{fullAt("c", 10, 0, 10, "u", "x")}, last: 2,
+			want: reasons{"a": KeptByPolicy, "a3": KeptByPolicy, "c": KeptAsNewest},
+		},
+		"LostFull":      {stored: []Snapshot{a3}, want: reasons{"a3": DeletedWithoutFull}},
+		"Loss":          {stored: []Snapshot{a, b, b6}, last: 1, lost: 9, want: reasons{"a": DeletedByPolicy, "b": KeptForLoss, "b6": KeptForLoss}},
+		"Empty":         {stored: []Snapshot{a}, last: 1, lost: 10, want: reasons{"a": KeptBeforeEmpty}},
+		"WasUnreadable": {stored: []Snapshot{a}, unreadable: []string{"b"}, meanwhile: []Snapshot{b}, last: 1, want: reasons{"a": KeptInDoubt, "b": KeptInDoubt}},
+		"OtherObject":   {stored: []Snapshot{fullAt("b", 5, 0, 10, "v", "x")}, last: 1, want: reasons{}},
 	} {
 		has := Contents{Records: 10 - tc.lost, Lineage: tc.lineage, History: coverage.Span{From: oclock(8), To: oclock(9)}}
 		draft := New(Listing{tc.stored, tc.unreadable}).Draft(Request{Of: demo("u")}, has, oclock(9))

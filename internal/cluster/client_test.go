@@ -65,9 +65,14 @@ func TestProxyErrorIsNotAbsence(t *testing.T) {
 		reason, body string
 		err          bool
 	}{
-		"Object": {reason: "An object that is not there is no error.", body: `{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"NotFound","code":404,"details":{"name":"demo-1","kind":"persistentvolumeclaims"}}`},
-		"Kind":   {reason: "A kind that is not served can have objects all the same, while the API server starts for example.", body: "404 page not found\n", err: true},
-		"Proxy":  {reason: "Nor does a proxy know what there is.", body: "<html>Not Found</html>", err: true},
+		"Object": {
+			reason: "An object that is not there is no error.",
+			body:   `{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"NotFound","code":404,"details":{"name":"demo-1","kind":"persistentvolumeclaims"}}`,
+		},
+		"Kind": {
+			reason: "A kind that is not served can have objects all the same, while the API server starts for example.", body: "404 page not found\n", err: true,
+		},
+		"Proxy": {reason: "Nor does a proxy know what there is.", body: "<html>Not Found</html>", err: true},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -218,7 +218,10 @@ func TestJudge(t *testing.T) {
 		"FromAnotherChromaToVecturaDB": {
 			reason: "Nobody has tried it, and the permissions for going back do not help.",
 			data:   data(t, "chroma 1.5.8"), wanted: "vecturadb 1.0.0-preview.3", overrides: all("1.0.0-preview.3"),
-			want: want{Reason: finding.ProductChangeNotKnown, Needed: []Annotation{untried("1.0.0-preview.3")}, Unneeded: []Annotation{consent, downgrade, format("1.0.0-preview.3")}},
+			want: want{
+				Reason: finding.ProductChangeNotKnown,
+				Needed: []Annotation{untried("1.0.0-preview.3")}, Unneeded: []Annotation{consent, downgrade, format("1.0.0-preview.3")},
+			},
 			says: []string{"Change to Chroma 1.5.9 first"},
 		},
 		"ToAnUnknownVecturaDB": {
@@ -235,7 +238,9 @@ func TestJudge(t *testing.T) {
 		"UpgradeOfVecturaDBNotKnown": {
 			reason: "Within VecturaDB a newer number says nothing.",
 			data:   data(t, "chroma 1.5.9", "vecturadb 1.0.0-preview.3"), wanted: "vecturadb 1.0.0-preview.4", overrides: all("1.0.0-preview.4"),
-			want: want{Reason: finding.UpgradeNotKnown, Needed: []Annotation{untried("1.0.0-preview.4")}, Unneeded: []Annotation{consent, downgrade, format("1.0.0-preview.4")}},
+			want: want{
+				Reason: finding.UpgradeNotKnown, Needed: []Annotation{untried("1.0.0-preview.4")}, Unneeded: []Annotation{consent, downgrade, format("1.0.0-preview.4")},
+			},
 			says: []string{"kubectl chroma allow untested-upgrade demo -n default"},
 		},
 		"UntestedUpgradeAllowed": {
@@ -577,7 +582,9 @@ func TestJudgeProperties(t *testing.T) {
 		}
 		// A verdict without a remedy has none.
 		if !v.Allowed && len(v.Needed) == 0 {
-			next.Overrides = Overrides{v1alpha1.AnnotationAllowDowngrade: "true", v1alpha1.AnnotationAllowFormatDowngrade: q.Wanted.String(), v1alpha1.AnnotationAllowProductChange: "true"}
+			next.Overrides = Overrides{
+				v1alpha1.AnnotationAllowDowngrade: "true", v1alpha1.AnnotationAllowFormatDowngrade: q.Wanted.String(), v1alpha1.AnnotationAllowProductChange: "true",
+			}
 			next.Overrides[v1alpha1.AnnotationAllowUntestedUpgrade] = q.Wanted.String()
 			if Judge(next).Allowed {
 				t.Fatalf("refused forever, and yet allowed with all overrides: %+v", v)

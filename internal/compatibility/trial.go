@@ -106,11 +106,15 @@ func Steps() []Step {
 		{From: "C", To: "A2", Only: only122, Result: ResultDiffers, Effect: cosine, Ran: true, Trial: wheels(comparedDense, "1 pair", l2)},
 		{From: "C", To: "A2", Result: ResultPanics, Effect: panics, Ran: true, Trial: wheels(comparedDense, "2 pairs", refuse)},
 		{From: "C", To: "B", Result: ResultDiffers, Effect: arrays, Ran: true, Trial: tried("30",
-			"all older versions start. Collections with arrays in their metadata answer with error 400, the others are identical. The first version can open the data again")},
+			"all older versions start. Collections with arrays in their metadata answer with error 400, the others are identical. "+
+				"The first version can open the data again")},
 		{From: "C", To: "C", Result: ResultIdentical, Effect: identical, Ran: true, Trial: tried("25", same)},
 		{From: "V1", To: "V1", Result: ResultIdentical, Effect: identical, Ran: true, Trial: wheels(comparedSparse, "1 pair", kept)},
 		{From: "V1", To: "V2", Result: ResultIdentical, Effect: identical, Ran: true, Trial: wheels(comparedSparse, "3 pairs", kept)},
-		{From: "V2", To: "V1", Result: ResultDiffers, Effect: forks, Ran: true, Trial: wheels(comparedSparse, "3 pairs", "only counting forks failed, with error 501")},
+		{
+			From: "V2", To: "V1", Result: ResultDiffers, Effect: forks, Ran: true,
+			Trial: wheels(comparedSparse, "3 pairs", "only counting forks failed, with error 501"),
+		},
 		{From: "V2", To: "V2", Result: ResultIdentical, Effect: identical, Ran: true, Trial: wheels(comparedSparse, "7 pairs", same)},
 	}
 }

@@ -84,16 +84,21 @@ func TestFormatOf(t *testing.T) {
 		titles string
 		want   string
 	}{
-		"A1":      {"1.0 and 1.1 share a format.", "chroma 1.0.0,chroma 1.0.8,chroma 1.0.14,chroma 1.0.21,chroma 1.1.0,chroma 1.1.1", "A1"},
-		"A2":      {"1.2 parses other configurations.", "chroma 1.2.0,chroma 1.2.2", "A2"},
-		"B":       {"1.3 and 1.4 share a format.", "chroma 1.3.0,chroma 1.3.4,chroma 1.3.7,chroma 1.4.0,chroma 1.4.1", "B"},
-		"C":       {"1.5 so far.", "chroma 1.5.0,chroma 1.5.9", "C"},
-		"Gaps":    {"What was never released has no known format.", "chroma 1.0.22,chroma 1.1.2,chroma 1.1.7,chroma 1.2.3,chroma 1.2.9,chroma 1.3.8,chroma 1.4.2,chroma 1.4.4", FormatUnknown},
-		"Newer":   {"What is newer than the table has no known format.", "chroma 1.5.10,chroma 1.6.0,chroma 2.0.0,chroma 2.5.0", FormatUnknown},
-		"Older":   {"0.x is another server.", "chroma 0.6.3,chroma 0.5.9", FormatUnknown},
-		"Vectura": {"Chroma's numbers say nothing of VecturaDB.", "vecturadb 1.0.0-preview.4,vecturadb 1.0.0-preview.2.post1,vecturadb 1.0.0,vecturadb 1.5.9", FormatUnknown},
-		"V1":      {"The first preview has no forks.", "vecturadb 1.0.0-preview.1", "V1"},
-		"V2":      {"The other previews that have run.", "vecturadb 1.0.0-preview.2,vecturadb 1.0.0-preview.3,vecturadb 1.0.0-preview.3.post1", "V2"},
+		"A1": {"1.0 and 1.1 share a format.", "chroma 1.0.0,chroma 1.0.8,chroma 1.0.14,chroma 1.0.21,chroma 1.1.0,chroma 1.1.1", "A1"},
+		"A2": {"1.2 parses other configurations.", "chroma 1.2.0,chroma 1.2.2", "A2"},
+		"B":  {"1.3 and 1.4 share a format.", "chroma 1.3.0,chroma 1.3.4,chroma 1.3.7,chroma 1.4.0,chroma 1.4.1", "B"},
+		"C":  {"1.5 so far.", "chroma 1.5.0,chroma 1.5.9", "C"},
+		"Gaps": {
+			"What was never released has no known format.",
+			"chroma 1.0.22,chroma 1.1.2,chroma 1.1.7,chroma 1.2.3,chroma 1.2.9,chroma 1.3.8,chroma 1.4.2,chroma 1.4.4", FormatUnknown,
+		},
+		"Newer": {"What is newer than the table has no known format.", "chroma 1.5.10,chroma 1.6.0,chroma 2.0.0,chroma 2.5.0", FormatUnknown},
+		"Older": {"0.x is another server.", "chroma 0.6.3,chroma 0.5.9", FormatUnknown},
+		"Vectura": {
+			"Chroma's numbers say nothing of VecturaDB.", "vecturadb 1.0.0-preview.4,vecturadb 1.0.0-preview.2.post1,vecturadb 1.0.0,vecturadb 1.5.9", FormatUnknown,
+		},
+		"V1": {"The first preview has no forks.", "vecturadb 1.0.0-preview.1", "V1"},
+		"V2": {"The other previews that have run.", "vecturadb 1.0.0-preview.2,vecturadb 1.0.0-preview.3,vecturadb 1.0.0-preview.3.post1", "V2"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -20,8 +20,10 @@ func TestCodeOf(t *testing.T) {
 		"Any":      {reason: "An error without a code is an error.", err: errors.New("x"), want: Error},
 		"Coded":    {reason: "A code survives being wrapped.", err: fmt.Errorf("a: %w", With(Refused, errors.New("x"))), want: Refused},
 		"Deadline": {reason: "A deadline is a timeout.", err: fmt.Errorf("a: %w", context.DeadlineExceeded), want: TimedOut},
-		"Server":   {reason: "The API server's own timeout is one too.", err: apierrors.NewServerTimeout(schema.GroupResource{Resource: "pods"}, "get", 1), want: TimedOut},
-		"Nil":      {reason: "A code does not make an error of none.", err: With(Refused, nil), want: Fine},
+		"Server": {
+			reason: "The API server's own timeout is one too.", err: apierrors.NewServerTimeout(schema.GroupResource{Resource: "pods"}, "get", 1), want: TimedOut,
+		},
+		"Nil": {reason: "A code does not make an error of none.", err: With(Refused, nil), want: Fine},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -13,7 +13,8 @@ const backUpNow = "kubectl chroma backup create <target> -n <namespace> --wait"
 func Backup() []Entry {
 	now, again := do("To start a backup now", backUpNow), advise("Correct the cause.").then(do("Then back up again", backUpNow))
 	log := do("To read the log", "kubectl logs -n <namespace> -l <backup-pods> --prefix --tail=20")
-	completeLog := advise("Correct the cause, which the condition DataIntact shows.").then(do("Then restart the server", "kubectl chroma restart <name> -n <namespace>")).when(RestartCompletesLog)
+	completeLog := advise("Correct the cause, which the condition DataIntact shows.").
+		then(do("Then restart the server", "kubectl chroma restart <name> -n <namespace>")).when(RestartCompletesLog)
 	return []Entry{
 		good(BackupSucceeded, on(BackupReady), "The last backup is from <time>. It has <content> (<size>).", now).inGeneral("The last backup has succeeded."),
 		waiting(BackupPending, on(BackupReady),
@@ -54,7 +55,8 @@ func Backup() []Entry {
 			advise("The events have the cause.").then(edit("<type>", "To correct spec.backup")),
 			do("To see why", "kubectl events -n <events> --for=<xr>")),
 		problem(BackupNeedsSecret, on(BackupReady), "Backups are not possible: Secret <repository-secret> in spec.backup.repositorySecret does not exist.",
-			do("Correct the name, or create the Secret from a file with restic's variables", "kubectl create secret generic <repository-secret> -n <namespace> --from-env-file=backup.env").forFile(".")),
+			do("Correct the name, or create the Secret from a file with restic's variables",
+				"kubectl create secret generic <repository-secret> -n <namespace> --from-env-file=backup.env").forFile(".")),
 		problem(BackupNeedsAccount, on(BackupReady), "Backups are not possible: ServiceAccount <backup-account> in spec.backup.serviceAccountName does not exist.",
 			do("Correct the name, or create the ServiceAccount", "kubectl create serviceaccount <backup-account> -n <namespace>").forFile(".")),
 		problem(BackupNeedsAgent, on(BackupReady), "Backups are not possible without the agent.",
@@ -62,7 +64,9 @@ func Backup() []Entry {
 			advise("Set agent.image in the installation's settings (the chart's value input, or install --input).").when(NoAgentImage),
 			do("To start the server with the agent", "kubectl chroma restart <name> -n <namespace>").when(RestartCompletesLog)).
 			because("The agent of function-chroma is the program that creates a backup. It also reads the volume of a single-node Chroma."),
-		problem(BackupNeedsLocalVald, on(BackupReady), "The function refuses spec.backup: with vald.delivery Objects in the installation's settings (the chart's value input, or install --input), it runs no Pods beside Vald.",
+		problem(BackupNeedsLocalVald, on(BackupReady),
+			"The function refuses spec.backup: "+
+				"with vald.delivery Objects in the installation's settings (the chart's value input, or install --input), it runs no Pods beside Vald.",
 			edit("<type>", "To remove spec.backup"),
 			advise("For backups, install function-chroma in the cluster of Vald, with the delivery Local.")),
 		problem(BackupCannotReachVald, on(BackupReady), "A backup cannot read this Vald:",

@@ -71,7 +71,10 @@ func Conditions() []Condition {
 		{ValdCompleted, Stops, unlessTrue, "Whether the Vald Helm Operator has deployed every ValdRelease."},
 		{ServerReady, Stops, onFalse, "Whether the server answers."},
 		{DataRestored, Stops, onFalse, "Whether the last restore is verified, or was not needed."},
-		{DataIntact, Impairs, onFalse, "Whether the vector indexes are intact, and a power failure cannot lose records. The agent checks this before the server starts."},
+		{
+			DataIntact, Impairs, onFalse,
+			"Whether the vector indexes are intact, and a power failure cannot lose records. The agent checks this before the server starts.",
+		},
 		{CapacityAvailable, Impairs, onFalse, "Whether a Chroma has enough space and memory, or gets more by itself."},
 		{BackupReady, Warns, onFalse, "Whether the last backup succeeded, and the next one is possible."},
 		{ContinuousBackupReady, Warns, onFalse, "Whether the repository has the latest writes. It never affects the condition Ready."},
@@ -83,7 +86,10 @@ func Conditions() []Condition {
 		{Compacted, Warns, onFalse, "Whether the last request to compact the volume erased all deleted data."},
 		{SwitchPending, Impairs, onTrue, "Whether old Valds still run although the ValdOperatorRelease no longer needs them."},
 		{FieldsIgnored, Impairs, onTrue, "Whether a ValdOperatorRelease or a distributed Chroma has fields that do not have their full effect."},
-		{HistoryKept, Warns, onFalse, "Whether the log keeps spec.storage.history, and this is enough to restore each second between two backups. False is only a warning."},
+		{
+			HistoryKept, Warns, onFalse,
+			"Whether the log keeps spec.storage.history, and this is enough to restore each second between two backups. False is only a warning.",
+		},
 		{PostgresReady, Warns, onFalse, "Whether distributed Chroma can use Postgres with the given credentials."},
 		{ObjectStorageReady, Warns, onFalse, "Whether distributed Chroma can use the bucket with the given credentials."},
 		{Migrated, Warns, onFalse, "Whether the wanted version of distributed Chroma has migrated Postgres."},

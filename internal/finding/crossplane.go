@@ -28,7 +28,8 @@ func Crossplane() []Entry {
 			"Until you correct this, changes have no effect, and a deleted Pod does not return.",
 			do("To let Crossplane take over the object", "kubectl annotate <type/name> -n <namespace> crossplane.io/composition-resource-name=<role>"),
 			do("To see the object", "kubectl get <type/name> -n <namespace> -o yaml")).
-			inGeneral("Crossplane does not recognize an object, probably because a user deleted it and created it again. Until you correct this, changes have no effect, and a deleted Pod does not return.").
+			inGeneral("Crossplane does not recognize an object, probably because a user deleted it and created it again. " +
+				"Until you correct this, changes have no effect, and a deleted Pod does not return.").
 			because("Crossplane finds its objects by the annotation crossplane.io/composition-resource-name. " +
 				"If one object lacks it, Crossplane ends every reconciliation before it calls the function."),
 		problem(NotSynced, on(), "Crossplane cannot reconcile <object>:",

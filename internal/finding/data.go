@@ -22,7 +22,8 @@ func Data() []Entry {
 		good(VersionAllowed, on(UpgradeBlocked), "<version> can open the data.").inGeneral("The wanted version can open the data."),
 		good(DowngradeAllowed, on(UpgradeBlocked), "An annotation allows <version> on data that <data> has opened.", unneeded()).
 			inGeneral("An annotation allows the wanted version on data that another version has opened."),
-		good(ProductChangeAllowed, on(UpgradeBlocked), "Chroma runs on data that VecturaDB has opened. Do not write with Chroma to collections with sparse vectors or BM25.",
+		good(ProductChangeAllowed, on(UpgradeBlocked),
+			"Chroma runs on data that VecturaDB has opened. Do not write with Chroma to collections with sparse vectors or BM25.",
 			unneeded()).
 			because("Chroma 1.5.9 cannot read SPANN collections. " + chromaOnVecturaDB),
 		good(UntestedUpgradeAllowed, on(UpgradeBlocked), "An annotation allows <version>, which was never tested on data that <data> has opened.", unneeded()).
@@ -71,25 +72,30 @@ func Data() []Entry {
 		problem(DataFormatUnknown, on(), "Restore to a second, erasure, the guard against inherited data and the protection against power failures may end: "+
 			"this release does not know the data format of <version>.",
 			advise("Update function-chroma, or take snapshots of the volume.")).at("spec.image").
-			inGeneral("Restore to a second, erasure, the guard against inherited data and the protection against power failures may end: this release does not know the data format of the wanted version.").
+			inGeneral("Restore to a second, erasure, the guard against inherited data and the protection against power failures may end: " +
+				"this release does not know the data format of the wanted version.").
 			because("They continue if the server keeps the tables and files that the agent knows. The condition DataIntact says so once the server runs."),
 		problem(BackupsAtRisk, on(), "If <version> has changed the data format, backups read the records through the API. "+
 			"They then cannot restore to a second.",
 			do("To try a backup once the server runs", "kubectl chroma backup create <name> -n <namespace>")).at("spec.backup").
 			inGeneral("If the wanted version has changed the data format, backups read the records through the API. They then cannot restore to a second."),
-		problem(DataVersionUnknown, on(UpgradeBlocked), "It is unknown which version opened this data (incident <incident>). Until you declare the version, the function does not start or replace the server.",
-			advise("The last known product is <other-product>.").then(do("To find and declare a version of <other-product>", "kubectl chroma incident show <name> -n <namespace>")).inGeneral("To find the version and declare it"),
+		problem(DataVersionUnknown, on(UpgradeBlocked),
+			"It is unknown which version opened this data (incident <incident>). Until you declare the version, the function does not start or replace the server.",
+			advise("The last known product is <other-product>.").then(do("To find and declare a version of <other-product>",
+				"kubectl chroma incident show <name> -n <namespace>")).inGeneral("To find the version and declare it"),
 			do("To find the version and declare it", "kubectl chroma incident show <name> -n <namespace>")).
 			inGeneral("It is unknown which version opened this data. Until you declare the version, the function does not start or replace the server.").
 			because("An image without a known version may have run, or the PVC has no readable version record."),
-		problem(VersionRecordNewer, on(ServerReady, UpgradeBlocked), "A newer version of the function wrote the version record of this data. The installed version does not change this Chroma.",
+		problem(VersionRecordNewer, on(ServerReady, UpgradeBlocked),
+			"A newer version of the function wrote the version record of this data. The installed version does not change this Chroma.",
 			advise("Install the newer version of the function again.").then(do("To see the installed one", "kubectl chroma version"))),
 		problem(ImageInvalid, on(UpgradeBlocked), `The image "<image>" is not a valid image reference.`,
 			advise("Use a reference like docker.io/chromadb/chroma:1.5.9."),
 			keep).at("spec.image").
 			inGeneral("The image is not a valid image reference."),
 		problem(ImageNotAllowed, on(UpgradeBlocked), "The repository <repository> is not allowed on this cluster.",
-			advise("Use an allowed repository, or ask an administrator to add it to images.allowed in the installation's settings (the chart's value input, or install --input)."),
+			advise("Use an allowed repository, "+
+				"or ask an administrator to add it to images.allowed in the installation's settings (the chart's value input, or install --input)."),
 			keep).at("spec.image"),
 		problem(ImageWithoutVersion, on(UpgradeBlocked), "The image <image> has no exact version, so the function cannot protect the data.",
 			advise("Use a tag like <example>. A digest may follow.").inGeneral("Use a tag like 1.5.9. A digest may follow."),

@@ -57,7 +57,8 @@ func Distributed() []Entry {
 			do("To let Kubernetes create the Pod again", "kubectl delete pod <pod> -n <namespace>"),
 			do("To restart the sysdb", "kubectl rollout restart deployment/<deployment> -n <namespace>")).
 			inGeneral("An object cannot become ready without a restart.").
-			because("A StatefulSet does not replace a Pod that was never ready, not even after you correct the spec. The function restarts the work queue and the sysdb once when that can help."),
+			because("A StatefulSet does not replace a Pod that was never ready, not even after you correct the spec. " +
+				"The function restarts the work queue and the sysdb once when that can help."),
 		problem(WaitingForChecks, on(ServerReady, UpgradeBlocked), "The function waits until Postgres and the bucket can be used.",
 			do("To see the result of each check", "kubectl chroma check <name> -n <namespace>")),
 		problem(DistributedNamespaceTaken, on(ServerReady, UpgradeBlocked), "This namespace already has a distributed Chroma: <owner>.",
@@ -74,7 +75,8 @@ func Distributed() []Entry {
 		problem(ObjectStorageUnavailable, on(ServerReady), "Writes fail and reads hang, because the bucket no longer passes its check.",
 			do("To see the result of each check", "kubectl chroma check <name> -n <namespace>")).
 			because("The Pods of Chroma stay ready without the bucket. They continue when it is back."),
-		problem(PostgresOutdated, on(ServerReady), "Postgres has an earlier state than the bucket, at least of these collections: <collections>. Their reads fail or lack records.",
+		problem(PostgresOutdated, on(ServerReady),
+			"Postgres has an earlier state than the bucket, at least of these collections: <collections>. Their reads fail or lack records.",
 			advise("Stop all writes, and restore Postgres to its latest state.")).
 			inGeneral("Postgres has an earlier state than the bucket, at least of some collections. Their reads fail or lack records.").
 			because("This happens when Postgres is restored to an earlier time. The garbage collector has then deleted files that the old state needs."),
@@ -84,7 +86,8 @@ func Distributed() []Entry {
 				"a new bucket and spec.backup.restoreOnCreate.").
 				then(do("First see whether it has a backup", "kubectl chroma backup list <name> -n <namespace>")),
 			do("After you have restored the bucket, empty the caches", "kubectl chroma restart <name> -n <namespace>")).
-			inGeneral("The bucket was emptied, or has an earlier state than Postgres. It lacks files, at least of some collections. Their requests or their indexing fail.").
+			inGeneral("The bucket was emptied, or has an earlier state than Postgres. " +
+				"It lacks files, at least of some collections. Their requests or their indexing fail.").
 			because("If you no longer need these collections, you can delete them instead."),
 		problem(VersionNotKnown, on(ServerReady, UpgradeBlocked), "The function does not support version <version> of distributed Chroma. It supports <versions>.",
 			setVersion("To go back to the current version", "<current>"),
@@ -100,7 +103,8 @@ func Distributed() []Entry {
 				forFile(`, set the annotation `+chroma.AnnotationAllowDataChange+` in the file: use "<from> -> <to>".`),
 			advise("If you have changed spec.distributed.postgres or objectStorage by mistake, restore the old values.")).
 			inGeneral("The data of this Chroma is in another place than the spec says.").
-			because("The function identifies a database by what Postgres reports, and a bucket by its name and objects. The collections of the old database and bucket are not in the new ones, unless you copied them. " +
+			because("The function identifies a database by what Postgres reports, and a bucket by its name and objects. " +
+				"The collections of the old database and bucket are not in the new ones, unless you copied them. " +
 				"A major upgrade of Postgres keeps the collections, but also needs this permission."),
 		problem(RequestAboveLimit, on(ServerReady, UpgradeBlocked), "<resources>.requests.<resource> is <request>, which is more than the limit of <limit>.",
 			advise("Set both <resources>.requests.<resource> and <resources>.limits.<resource>.").inGeneral("Set both the request and the limit.")).
@@ -119,11 +123,14 @@ func Distributed() []Entry {
 		problem(SecretNotFound, on(PostgresReady, ObjectStorageReady), "Secret <secret> does not exist in namespace <namespace>.",
 			do("To create it", "kubectl create secret generic <secret> -n <namespace> --from-literal=<user>=VALUE --from-literal=<password>=VALUE")),
 		problem(KeyMissing, on(PostgresReady, ObjectStorageReady), "Secret <secret> has no value for the key <key>.", setKey("To set it")),
-		problem(InvalidCredentials, on(PostgresReady, ObjectStorageReady), "The key <key> of Secret <secret> has characters that Chroma cannot use. There may be a line break at its end.",
+		problem(InvalidCredentials, on(PostgresReady, ObjectStorageReady),
+			"The key <key> of Secret <secret> has characters that Chroma cannot use. There may be a line break at its end.",
 			setKey("To set another value")).
-			because("Postgres credentials may contain only letters, digits, dots, underscores, tildes and hyphens. Bucket credentials must not contain spaces or line breaks."),
+			because("Postgres credentials may contain only letters, digits, dots, underscores, tildes and hyphens. " +
+				"Bucket credentials must not contain spaces or line breaks."),
 		problem(Unreachable, on(PostgresReady, ObjectStorageReady), "<service> cannot be used:", checkNetwork).inGeneral("Postgres or the bucket cannot be used."),
-		problem(Timeout, on(PostgresReady, ObjectStorageReady), "<service> does not answer in time.", checkNetwork).inGeneral("Postgres or the bucket does not answer in time."),
+		problem(Timeout, on(PostgresReady, ObjectStorageReady), "<service> does not answer in time.",
+			checkNetwork).inGeneral("Postgres or the bucket does not answer in time."),
 		problem(AuthenticationFailed, on(PostgresReady, ObjectStorageReady), "<service> refused the credentials.", editSecret).
 			inGeneral("Postgres or the bucket refused the credentials."),
 		problem(DatabaseNotFound, on(PostgresReady), "<service> has no database <database>.",
@@ -167,12 +174,15 @@ func Distributed() []Entry {
 			editSpec("To remove them")).
 			inGeneral("Some fields are only for mode single-node, and have no effect.").
 			because("Each component has its own settings, like spec.distributed.queryService.resources. spec.distributed.version and imageRegistry choose the images."),
-		good(Compared, on(ChartVerified), "The objects of version <version> match Chroma's chart <chart>.").inGeneral("The objects of the version match Chroma's chart.").
+		good(Compared, on(ChartVerified), "The objects of version <version> match Chroma's chart <chart>.").
+			inGeneral("The objects of the version match Chroma's chart.").
 			because("function/decider/distributed/chart/differences.yaml lists the few intended differences with their reasons."),
 		good(NothingRepaired, on(Repaired), "No component needed a repair."),
-		waiting(WorkQueueRestarted, on(Repaired), "The function restarted the work queue at <time>: it was not ready for three minutes, although its storage worked.").
+		waiting(WorkQueueRestarted, on(Repaired),
+			"The function restarted the work queue at <time>: it was not ready for three minutes, although its storage worked.").
 			inGeneral("The function restarted the work queue: it was not ready for three minutes, although its storage worked."),
-		waiting(SysdbLeaderLost, on(Repaired), "The function restarted the sysdb at <time>: a MemberList lacked ready Pods for three minutes, although the sysdb was ready.").
+		waiting(SysdbLeaderLost, on(Repaired),
+			"The function restarted the sysdb at <time>: a MemberList lacked ready Pods for three minutes, although the sysdb was ready.").
 			inGeneral("The function restarted the sysdb: a MemberList lacked ready Pods for three minutes, although the sysdb was ready."),
 		waiting(FrontendRestarted, on(Repaired),
 			"The function restarted the frontends at <time>: they were connected to a sysdb on a lost Node.").
@@ -180,10 +190,12 @@ func Distributed() []Entry {
 		waiting(CompactorRestarted, on(Repaired),
 			"The function restarted the compactors at <time>: like the frontends, they were connected to a lost sysdb.").
 			inGeneral("The function restarted the compactors: like the frontends, they were connected to a lost sysdb."),
-		waiting(GarbageCollectorRestarted, on(Repaired), "The function restarted the garbage collector at <time>: it left old versions in the bucket, although Postgres and the bucket worked.").
+		waiting(GarbageCollectorRestarted, on(Repaired),
+			"The function restarted the garbage collector at <time>: it left old versions in the bucket, although Postgres and the bucket worked.").
 			inGeneral("The function restarted the garbage collector: it left old versions in the bucket, although Postgres and the bucket worked."),
 		good(IndexingWorks, on(Indexing), "The function sees no collection whose indexing stands still."),
-		waiting(CatalogUnread, on(Indexing), "The function cannot read the collections in Postgres or their logs in the bucket, so it cannot tell whether indexing works.",
+		waiting(CatalogUnread, on(Indexing),
+			"The function cannot read the collections in Postgres or their logs in the bucket, so it cannot tell whether indexing works.",
 			do("If this lasts, see the result of each check", "kubectl chroma check <name> -n <namespace>")),
 		problem(IndexingStalled, on(Indexing), "Indexing stands still, at least for these collections: <collections>. The compactors keep trying.",
 			advise("Without a profile, unindexed records of more than 32 KB on average cause this, and reads fail too.").
@@ -206,7 +218,8 @@ func Distributed() []Entry {
 			"Pod <pod> ran out of memory with a limit of <limit>, and was killed at <time>.", raiseComponentMemory()).
 			inGeneral("A component of distributed Chroma ran out of memory, and was killed.").
 			because("The warning ends after an hour, or with a new Pod."),
-		problem(IndexingAbandoned, on(Indexing), "Indexing stands still, at least for these collections: <collections>. The compactors are from an earlier release, and have given up.",
+		problem(IndexingAbandoned, on(Indexing),
+			"Indexing stands still, at least for these collections: <collections>. The compactors are from an earlier release, and have given up.",
 			do("To restart the components with compactors that keep trying", "kubectl chroma restart <name> -n <namespace>")).
 			inGeneral("Indexing stands still, at least for some collections. The compactors are from an earlier release, and have given up.").
 			because("With the settings of Chroma's chart, a compactor ignores a collection for good after five failures. A short outage of the bucket is enough."),

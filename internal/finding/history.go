@@ -11,7 +11,8 @@ func history() []Entry {
 			editSpec("To raise spec.storage.size, or to lower spec.storage.history")).
 			inGeneral("The volume is short of space, so the log keeps less history than spec.storage.history. The data is still protected.").
 			because("The agent shortens the history first. When the present data does not fit, the server refuses additions."),
-		problem(HistoryTooShort, on(HistoryKept), "spec.storage.history is <history>, but up to <gap> pass between two backups. You cannot restore every second between them.",
+		problem(HistoryTooShort, on(HistoryKept),
+			"spec.storage.history is <history>, but up to <gap> pass between two backups. You cannot restore every second between them.",
 			patch("To raise spec.storage.history, which needs more space and restarts the server",
 				`{"storage":{"history":"<gap>"}}`),
 			editSpec("To back up more often instead")).
@@ -36,7 +37,8 @@ func history() []Entry {
 			because("Earlier backups have this data until spec.backup.keep removes them, and in a versioned bucket " +
 				"until their old versions expire. The free blocks of the disk are not overwritten."),
 		problem(CompactIncomplete, on(Compacted), "The request <request> freed <freed>, but the erasure is incomplete: the volume can still have deleted data.",
-			do("To also remove the folders *.damaged and lost-* (<folders> in all)", "kubectl chroma compact <name> --remove-folders -n <namespace>").inGeneral("To also remove the folders *.damaged and lost-*"),
+			do("To also remove the folders *.damaged and lost-* (<folders> in all)", "kubectl chroma compact <name> --remove-folders -n <namespace>").
+				inGeneral("To also remove the folders *.damaged and lost-*"),
 			advise("Correct the cause.").then(do("Then try again", "kubectl chroma compact <name> -n <namespace>"))).
 			inGeneral("The request freed some space, but the erasure is incomplete: the volume can still have deleted data.").
 			because("The folders *.damaged and lost-* have old indexes, which can be the only copy of some vectors. In a manifest, give the annotations " +

@@ -6,13 +6,15 @@ func Lint() []Entry {
 	const correct = "Correct the field that the message names."
 	return []Entry{
 		check(FileUnreadable, "A file cannot be read as YAML or JSON.", "Correct the line that the message names."),
-		check(PartIgnored, "A file or a part of it is not checked, like a file without a kind, or the first of two equal keys.", "If it is meant for the cluster, correct it."),
+		check(PartIgnored, "A file or a part of it is not checked, like a file without a kind, or the first of two equal keys.",
+			"If it is meant for the cluster, correct it."),
 		check(SettingsAssumed, "The files do not say clearly which settings the function has.", "Name them with --input, --composition or --claims."),
 		check(InvalidObject, "kubectl or the API server would refuse the object, or does not know a part of it.", correct),
 		check(DuplicateObject, "One folder has an object twice, and kubectl applies one over the other.", "Remove or rename one of them."),
 		check(UnusableValue, "The API server accepts a value, but a composed resource or the server cannot work well with it.", correct),
 		check(ImplausibleAmount, "An amount of CPU, memory or storage is far too small or too large.", "Check its unit."),
-		check(OpenToEveryone, "The Service can be reached from outside the cluster, and clients need no token.", "Set spec.access.tokensSecret, or use the type ClusterIP."),
+		check(OpenToEveryone, "The Service can be reached from outside the cluster, and clients need no token.",
+			"Set spec.access.tokensSecret, or use the type ClusterIP."),
 		check(KeyWithoutValue, "The API server drops a key without a value, so a protection is off.", "Add the value."),
 		check(GeneratedName, "Backups belong to a name. An object with a generated name starts empty after a disaster.", "Set metadata.name."),
 		check(DoubtfulAnnotation, "An annotation has no effect, or does not belong in Git.", "Correct or remove it."),

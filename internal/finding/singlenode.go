@@ -54,7 +54,8 @@ func SingleNode() []Entry {
 		waiting(Restoring, on(ServerReady), "The backup is being restored into the new volume.",
 			do("To follow it", "kubectl logs <pod> -n <namespace> -c restore -f")),
 		problem(RestoreFailed, on(ServerReady), "The backup was not restored:",
-			advise("If the Secret of the repository is wrong, correct it.").then(do("To restore another backup", "kubectl chroma restore ID --into <name> -n <namespace>"))).
+			advise("If the Secret of the repository is wrong, correct it.").
+				then(do("To restore another backup", "kubectl chroma restore ID --into <name> -n <namespace>"))).
 			because("Kubernetes repeats the restore from its beginning. The server starts only after a successful restore."),
 		problem(RestoreNeedsAgent, on(ServerReady), "The backup cannot be restored, because the agent cannot run. The server does not start without its data.",
 			advise("Correct the cause, or set agent.mode and agent.image in the installation's settings (the chart's value input, or install --input).")),
@@ -74,29 +75,37 @@ func SingleNode() []Entry {
 			inGeneral("The wanted version starts when the PVC has its version record.").
 			because("The version record protects the data from older versions. So the function writes it before a server starts."),
 		waiting(ConfigPending, on(ServerReady), "Crossplane is writing the ConfigMap with the server's configuration.", follow),
-		waiting(WaitingForPredecessor, on(ServerReady), "<object> belongs to a deleted Chroma with the same name. The new Chroma starts after Kubernetes has deleted this object.",
+		waiting(WaitingForPredecessor, on(ServerReady),
+			"<object> belongs to a deleted Chroma with the same name. The new Chroma starts after Kubernetes has deleted this object.",
 			follow,
 			provider).
 			inGeneral("An object belongs to a deleted Chroma with the same name. The new Chroma starts after Kubernetes has deleted this object.").
 			because("The deletion cannot be undone. While a Pod still uses a PVC, you can stop all writes and copy the data."),
 		problem(NameConflict, on(ServerReady, GatewayReady, BackupReady, ContinuousBackupReady),
 			"<object> already exists. The function did not create it and does not change it.",
-			advise("Kubernetes deletes this PVC together with its owner.").then(do("To keep the data, remove metadata.ownerReferences", "kubectl edit pvc <pvc> -n <namespace>")).when(OwnedPVC),
+			advise("Kubernetes deletes this PVC together with its owner.").
+				then(do("To keep the data, remove metadata.ownerReferences", "kubectl edit pvc <pvc> -n <namespace>")).when(OwnedPVC),
 			do("To use the data of this PVC", "kubectl label pvc <pvc> -n <namespace> --overwrite "+
 				chroma.LabelChroma+"=<name> "+chroma.LabelManagedBy+"="+chroma.ManagedByOperator).when(FreePVC),
-			do("To let the function adopt this <vald-kind> and overwrite its spec", "kubectl label <type/name> -n <namespace> --overwrite "+valdv1.LabelManagedResource+"=<vald-kind>").inGeneral("To let the function adopt this object and overwrite its spec"),
-			advise("Delete this object if it is not needed, or choose another name for your Chroma or Vald cluster.").then(do("To see the object", "kubectl get <type/name> -n <namespace> -o yaml"))).at("metadata.name").
+			do("To let the function adopt this <vald-kind> and overwrite its spec",
+				"kubectl label <type/name> -n <namespace> --overwrite "+valdv1.LabelManagedResource+"=<vald-kind>").
+				inGeneral("To let the function adopt this object and overwrite its spec"),
+			advise("Delete this object if it is not needed, or choose another name for your Chroma or Vald cluster.").
+				then(do("To see the object", "kubectl get <type/name> -n <namespace> -o yaml"))).at("metadata.name").
 			inGeneral("An object already exists. The function did not create it and does not change it."),
-		problem(PVCLost, on(ServerReady, UpgradeBlocked), "The PVC with the data (<pvc>, UID <uid>) was deleted or replaced. The function does not start the server on another volume.",
+		problem(PVCLost, on(ServerReady, UpgradeBlocked),
+			"The PVC with the data (<pvc>, UID <uid>) was deleted or replaced. The function does not start the server on another volume.",
 			do("To use the existing PVC <pvc>", "kubectl chroma volume accept <name> -n <namespace>").when(FoundPVC),
 			do("To fill a new PVC <pvc> from the last backup",
 				"kubectl chroma restore latest --into <name> -n <namespace> --replace").when(HasRepository, MissingPVC),
 			advise("Restore PVC <pvc> from a volume snapshot, under this name.").when(MissingPVC),
 			do("To start without the data, on a new PVC <pvc>", "kubectl chroma volume accept <name> -n <namespace> --new").when(MissingPVC)).
 			inGeneral("The PVC with the data was deleted or replaced. The function does not start the server on another volume."),
-		problem(PVCTerminating, on(ServerReady, UpgradeBlocked), "PVC <pvc> is being deleted. Its data is lost when Pod <pod> stops, so the function does not replace the Pod.",
+		problem(PVCTerminating, on(ServerReady, UpgradeBlocked),
+			"PVC <pvc> is being deleted. Its data is lost when Pod <pod> stops, so the function does not replace the Pod.",
 			advise("The deletion cannot be undone. Stop all writes.").
-				then(do("To move the data to a new volume, through a backup", backUpNow+" && kubectl chroma restore latest --into <name> -n <namespace> --replace")).when(HasRepository),
+				then(do("To move the data to a new volume, through a backup", backUpNow+" && kubectl chroma restore latest --into <name> -n <namespace> --replace")).
+				when(HasRepository),
 			advise("The deletion cannot be undone. Stop all writes.").then(do("To copy the data now", "kubectl cp -n <namespace> <pod>:/data <name>-data"))),
 		waiting(PVCReplacing, on(ServerReady, UpgradeBlocked), "A restore replaces PVC <pvc>. Kubernetes deletes the old one when no Pod uses it.",
 			do("To see these Pods", "kubectl describe pvc <pvc> -n <namespace>")),
@@ -105,11 +114,13 @@ func SingleNode() []Entry {
 			inGeneral("Another Pod uses the PVC. The server waits, because two servers on one volume damage the index."),
 		problem(PVCRefused, on(ServerReady, UpgradeBlocked), "The API server refused to create or change PVC <pvc>:", events, retry),
 		problem(PodRefused, on(ServerReady, UpgradeBlocked), "The API server refused the Pod:",
-			advise("The old Pod runs until the namespace allows the new one. Correct spec.resources, or ask an administrator to change the rule.").then(do("To see the rule", "kubectl describe <rule> -n <namespace>")),
+			advise("The old Pod runs until the namespace allows the new one. Correct spec.resources, or ask an administrator to change the rule.").
+				then(do("To see the rule", "kubectl describe <rule> -n <namespace>")),
 			events,
 			advise("Correct the cause.").then(do("To try the new spec again", "kubectl chroma restart <name> -n <namespace>")).when(CanRetry),
 			advise("Correct the cause. While no server runs, the function retries automatically.")).
-			because("If a ResourceQuota or LimitRange forbids the new Pod, the old Pod keeps running. After any other refusal, the server starts again with the last spec that was ready, if that version can read the data."),
+			because("If a ResourceQuota or LimitRange forbids the new Pod, the old Pod keeps running. " +
+				"After any other refusal, the server starts again with the last spec that was ready, if that version can read the data."),
 		problem(ServiceRefused, on(ServerReady), "The API server refused the Service:", events, retry),
 		problem(ConfigRefused, on(ServerReady), "The API server refused the ConfigMap:", events, retry),
 		problem(CrashLoopBackOff, on(ServerReady), "The server in Pod <pod> keeps exiting with code <exit-code>.", lastLog, goBack).
@@ -135,7 +146,8 @@ func SingleNode() []Entry {
 			advise("StorageClass <missing-class> does not exist.").
 				then(do("Create it, or delete the Chroma and its empty PVC, and create the Chroma again", "kubectl delete -n <namespace> chroma/<name> pvc/<pvc>")),
 			advise("PVC <pvc> has no volume and no data yet.").
-				then(do("If its size or StorageClass is wrong, delete the Chroma and the PVC, and create the Chroma again", "kubectl delete -n <namespace> chroma/<name> pvc/<pvc>")).when(UnboundPVC),
+				then(do("If its size or StorageClass is wrong, delete the Chroma and the PVC, and create the Chroma again",
+					"kubectl delete -n <namespace> chroma/<name> pvc/<pvc>")).when(UnboundPVC),
 			advise("Correct the cause.").then(do("To see the events of the Pod", "kubectl describe pod <pod> -n <namespace>")),
 			advise("If no Node is in the zone of PVC <pvc>, add one there. A cloud disk keeps its data meanwhile.").when(ReplaceablePVC),
 			replaceDisk),
@@ -159,10 +171,12 @@ func SingleNode() []Entry {
 		problem(NodeLost, on(ServerReady, UpgradeBlocked, GatewayReady, BackupReady),
 			"Node <node> is not ready, and Pod <pod> may still run there.",
 			advise("Restart the node.").
-				then(do("Only if it is shut down permanently, let Kubernetes delete its Pods", "kubectl taint node <node> node.kubernetes.io/out-of-service=nodeshutdown:NoExecute"))).
+				then(do("Only if it is shut down permanently, let Kubernetes delete its Pods",
+					"kubectl taint node <node> node.kubernetes.io/out-of-service=nodeshutdown:NoExecute"))).
 			because("Two servers on one volume would damage the data. So no other Pod replaces a server."),
 		problem(InvalidSpec, on(ServerReady, UpgradeBlocked), "The spec is invalid:",
-			advise("A name cannot be changed.").then(do("Delete the Chroma and create it with another name", "kubectl delete chroma <name> -n <namespace>").forFile(".")).when(InvalidName),
+			advise("A name cannot be changed.").
+				then(do("Delete the Chroma and create it with another name", "kubectl delete chroma <name> -n <namespace>").forFile(".")).when(InvalidName),
 			createToken(),
 			do("To create the ServiceAccount", "kubectl create serviceaccount <service-account> -n <namespace>"),
 			editSpec("To correct it").unless(LacksTokens)),
@@ -180,7 +194,8 @@ func SingleNode() []Entry {
 		problem(StorageNotGrown, on(UpgradeBlocked), "PVC <pvc> cannot grow to <wanted-size>: its StorageClass does not allow it.", sizeBack).
 			inGeneral("The PVC cannot grow: its StorageClass does not allow it."),
 		problem(StorageFixed, on(UpgradeBlocked), "PVC <pvc> cannot change its size to <wanted-size> before it has a volume.",
-			advise("The PVC has no data yet.").then(do("If it gets no volume, delete the Chroma and the PVC, and create the Chroma again", "kubectl delete -n <namespace> chroma/<name> pvc/<pvc>")).when(UnboundPVC),
+			advise("The PVC has no data yet.").then(do("If it gets no volume, delete the Chroma and the PVC, and create the Chroma again",
+				"kubectl delete -n <namespace> chroma/<name> pvc/<pvc>")).when(UnboundPVC),
 			sizeBack).
 			inGeneral("The PVC cannot change its size before it has a volume."),
 	}

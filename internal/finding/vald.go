@@ -29,7 +29,8 @@ func valdPhases() []Entry {
 			advise("Another Vald has this object. Use another namespace, or delete the object if that Vald is gone.").
 				then(do("To find its Pods, in its cluster", "kubectl get pods -A -l app.kubernetes.io/instance=<running-release>")),
 			advise("The other ValdRelease <other-release> has no Pods.").
-				then(do("If it no longer exists, delete what it has left", "kubectl delete clusterrole,clusterrolebinding,priorityclass -l app.kubernetes.io/name=vald,app.kubernetes.io/instance=<other-release>")),
+				then(do("If it no longer exists, delete what it has left",
+					"kubectl delete clusterrole,clusterrolebinding,priorityclass -l app.kubernetes.io/name=vald,app.kubernetes.io/instance=<other-release>")),
 			edit,
 			do("To see the ValdRelease, in its cluster", "kubectl get valdrelease <vald-release> -n <namespace> -o yaml")).
 			because("The log of the Vald Helm Operator has the cause of a failed upgrade."),
@@ -50,8 +51,10 @@ func valdPhases() []Entry {
 		waiting(SuccessorNotDeployed, on(SwitchPending), "These old Valds stay until the new ones are ready: <clusters>.",
 			annotateVald("To delete the old Valds now, even if clients use them", valdv1.AnnotationSwitchImmediately+"=true")).
 			inGeneral("Some old Valds stay until the new ones are ready.").
-			because("With the annotation " + valdv1.AnnotationSwitchImmediately + ", the function deletes old Valds as soon as the new ValdReleases exist, like the Vald Operator."),
-		problem(OldClusterUnreachable, on(SwitchPending), "provider-kubernetes cannot reach the clusters of these old Valds, so the function cannot delete them: <clusters>.",
+			because("With the annotation " + valdv1.AnnotationSwitchImmediately +
+				", the function deletes old Valds as soon as the new ValdReleases exist, like the Vald Operator."),
+		problem(OldClusterUnreachable, on(SwitchPending),
+			"provider-kubernetes cannot reach the clusters of these old Valds, so the function cannot delete them: <clusters>.",
 			do("To see why", "kubectl describe objects.kubernetes.m.crossplane.io -n <namespace>")).
 			inGeneral("provider-kubernetes cannot reach the clusters of some old Valds, so the function cannot delete them."),
 		good(SwitchComplete, on(SwitchPending), "Only the Valds of the spec run."),
@@ -69,12 +72,15 @@ func valdPhases() []Entry {
 			editVald("To lower indexReplica, or to add machines for agents")).
 			inGeneral("spec.vectorEngine.vald.gateway.indexReplica is above the number of agents in some clusters.").
 			because("The gateway stores each replica of a vector in another agent. So a vector cannot have more replicas than there are agents."),
-		problem(AgentPoolEmpty, on(FieldsIgnored), "nodePools.agent has replicas: 0 for these roles: <roles>. The agents get their number and size from the pool general.",
+		problem(AgentPoolEmpty, on(FieldsIgnored),
+			"nodePools.agent has replicas: 0 for these roles: <roles>. The agents get their number and size from the pool general.",
 			editVald("To set the number of machines, or to remove the pool agent")).
 			inGeneral("nodePools.agent has replicas: 0 for some roles. The agents get their number and size from the pool general.").
 			because("Without require_match, the agents still run only on Nodes of the pool agent. If you remove the pool, they run in the pool general."),
-		problem(NodesNotVisible, on(FieldsIgnored), "node_pool.require_match checks the Nodes of Crossplane's cluster, but delivery: Objects writes the ValdReleases to other clusters.",
-			advise("Ask an administrator to set vald.config.operator.node_pool.require_match to false in the installation's settings (the chart's value input, or install --input).")).
+		problem(NodesNotVisible, on(FieldsIgnored),
+			"node_pool.require_match checks the Nodes of Crossplane's cluster, but delivery: Objects writes the ValdReleases to other clusters.",
+			advise("Ask an administrator to set vald.config.operator.node_pool.require_match to false in the "+
+				"installation's settings (the chart's value input, or install --input).")).
 			because("The function sees only the Nodes of its own cluster."),
 		good(FieldsKnown, on(FieldsIgnored), "All fields have an effect."),
 		problem(ReplicasNotAdded, on(), "indexReplica rises, but the existing vectors get no new replica. Only later writes do.",

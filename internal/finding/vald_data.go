@@ -14,8 +14,9 @@ func valdChanges() []Entry {
 		newVald  = " revert the change, and fill a new Vald in another namespace."
 		safeWays = backUp + " With the delivery Objects," + newVald
 	)
-	allow := advise("Until then, Vald is unchanged in cluster <clusters>.").then(do("To apply the change anyway", "kubectl chroma allow change vor/<name> -n <namespace>").
-		forFile(", set the annotation " + valdv1.AnnotationAllowChange + " in the file.")).
+	allow := advise("Until then, Vald is unchanged in cluster <clusters>.").
+		then(do("To apply the change anyway", "kubectl chroma allow change vor/<name> -n <namespace>").
+			forFile(", set the annotation " + valdv1.AnnotationAllowChange + " in the file.")).
 		inGeneral("Until then, Vald is unchanged in a cluster. To apply the change anyway")
 	annotate := annotateVald("To allow it without the plugin", valdv1.AnnotationAllowChange+"=<ids>")
 	dispose := annotateVald("If you can always insert the vectors again, allow all changes", valdv1.AnnotationDisposableData+"=true")
@@ -28,7 +29,8 @@ func valdChanges() []Entry {
 	}
 	otherIndex := held(PVCHasOtherIndex, "These PVCs have vectors that do not fit the index: <changes>. They would be lost or searched wrongly. "+
 		"To keep the vectors, use the earlier settings, or another namespace.").
-		inGeneral("Some PVCs have vectors that do not fit the index. They would be lost or searched wrongly. To keep the vectors, use the earlier settings, or another namespace.").
+		inGeneral("Some PVCs have vectors that do not fit the index. They would be lost or searched wrongly. " +
+			"To keep the vectors, use the earlier settings, or another namespace.").
 		because("The PVCs of an earlier Vald or of removed agents stay, and new agents use them. Their annotations record the settings of the index.")
 	otherIndex.Conditions = on(UpgradeBlocked, VectorsSaved)
 	otherIndex.Fixes = []Fix{
@@ -42,22 +44,31 @@ func valdChanges() []Entry {
 				"kubectl delete pvc,pod -l app=<agents> -n <namespace>"),
 			do("Before you write or restore, check that each agent has the new index",
 				"kubectl chroma check vor/<name> -n <namespace>")).
-			inGeneral("The stored vectors do not fit the changed index. They would be lost or searched wrongly. For another dimension, or with the delivery Objects, revert the change, and fill a new Vald in another namespace. Otherwise, set spec.backup, and stop the writers. Then back up, allow the change, and restore.").
+			inGeneral("The stored vectors do not fit the changed index. They would be lost or searched wrongly. " +
+				"For another dimension, or with the delivery Objects, revert the change, and fill a new Vald in another namespace. " +
+				"Otherwise, set spec.backup, and stop the writers. Then back up, allow the change, and restore.").
 			because("An agent reads these settings only when it starts. It then deletes each vector of another dimension, and saves the empty index. " +
 				"A saved index keeps its distance and its object type. So after you allow the change, delete the agents' PVCs and Pods."),
 		otherIndex,
 		held(StatefulSetChange, "Kubernetes cannot change the StatefulSet of the agents: <changes>. You would have to delete it, "+
 			"and new volumes start empty."+safeWays).
-			inGeneral("Kubernetes cannot change the StatefulSet of the agents. You would have to delete it, and new volumes start empty. To keep the vectors, set spec.backup, and stop the writers. Then back up, allow the change, and restore. With the delivery Objects, revert the change, and fill a new Vald in another namespace.").
+			inGeneral("Kubernetes cannot change the StatefulSet of the agents. You would have to delete it, and new volumes start empty. " +
+				"To keep the vectors, set spec.backup, and stop the writers. Then back up, allow the change, and restore. " +
+				"With the delivery Objects, revert the change, and fill a new Vald in another namespace.").
 			because("The Helm upgrade would fail again and again. After you allow the change, the condition Completed has the next command."),
 		held(AgentsStartEmpty, "The agents would not find their vectors, and start empty: <changes>."+safeWays).
-			inGeneral("The agents would not find their vectors, and start empty. To keep the vectors, set spec.backup, and stop the writers. Then back up, allow the change, and restore. With the delivery Objects, revert the change, and fill a new Vald in another namespace."),
+			inGeneral("The agents would not find their vectors, and start empty. To keep the vectors, set spec.backup, and stop the writers. " +
+				"Then back up, allow the change, and restore. With the delivery Objects, revert the change, and fill a new Vald in another namespace."),
 		held(FewerAgents, "Vald would lose the vectors of the removed agents: <changes>."+backUp+" Without a backup, you need an indexReplica of 2 or more. "+
 			"Remove only one agent, with agent.minReplicas in the overlay, and run Vald's index correction before and after.").
-			inGeneral("Vald would lose the vectors of the removed agents. To keep the vectors, set spec.backup, and stop the writers. Then back up, allow the change, and restore. Without a backup, you need an indexReplica of 2 or more. Remove only one agent, with agent.minReplicas in the overlay, and run Vald's index correction before and after.").
+			inGeneral("Vald would lose the vectors of the removed agents. To keep the vectors, set spec.backup, and stop the writers. " +
+				"Then back up, allow the change, and restore. Without a backup, you need an indexReplica of 2 or more. " +
+				"Remove only one agent, with agent.minReplicas in the overlay, and run Vald's index correction before and after.").
 			because("Vald moves no vectors between agents, and all replicas of a vector can be in the removed ones. Their PVCs stay."),
 		held(RestartLosesVectors, "The agents have no volumes, and would lose all vectors in the restart for these fields: <changes>."+safeWays).
-			inGeneral("The agents have no volumes, and would lose all vectors in the restart for some fields. To keep the vectors, set spec.backup, and stop the writers. Then back up, allow the change, and restore. With the delivery Objects, revert the change, and fill a new Vald in another namespace.").
+			inGeneral("The agents have no volumes, and would lose all vectors in the restart for some fields. " +
+				"To keep the vectors, set spec.backup, and stop the writers. Then back up, allow the change, and restore. " +
+				"With the delivery Objects, revert the change, and fill a new Vald in another namespace.").
 			because("Kubernetes replaces the agents one by one, and nothing fills them again. A higher indexReplica does not help."),
 		problem(StatefulSetOutdated, on(), "Kubernetes refuses to change the StatefulSet of ValdRelease <vald-release>: <changes>.",
 			advise("Revert the change, or delete the StatefulSet in its cluster.").
@@ -77,7 +88,8 @@ func valdPods() []Entry {
 		waiting(ValdUpdating, on(ServerReady), "Vald serves in cluster <clusters>, while Kubernetes replaces or adds agents.", pods).
 			inGeneral("Vald serves in a cluster, while Kubernetes replaces or adds agents.").
 			because("With an indexReplica of 1, searches miss the vectors of the agent that restarts."),
-		waiting(ValdNotReady, on(ServerReady), "<component> is not ready in cluster <clusters>.", pods).inGeneral("An agent or the gateway is not ready in a cluster."),
+		waiting(ValdNotReady, on(ServerReady), "<component> is not ready in cluster <clusters>.", pods).
+			inGeneral("An agent or the gateway is not ready in a cluster."),
 		good(NoAgents, on(ServerReady), "Vald has no agents in cluster <clusters>.", editVald("To add machines")).inGeneral("Vald has no agents in a cluster."),
 		problem(NoNodeWithLabels, on(ServerReady), "No Node has the labels that Pod <pod> needs: <labels>.",
 			do("To see the labels of the Nodes, and then add these with kubectl label node", "kubectl get nodes --show-labels")).
@@ -120,13 +132,15 @@ func valdVolumes() []Entry {
 			inGeneral("The agents index or save only when they stop. A crash loses the vectors since their start."),
 		problem(VolumeTooSmall, on(VectorsSaved), "The agents request <memory> of memory, but a volume has only <size>. "+
 			"Once an index fills half of its volume, saves fail without an error.",
-			Fix{Purpose: "Enlarge each PVC to at least <needed>.", ForFile: "Raise spec.agent.persistentVolume.size in the overlay before you create this Vald."}.then(do("To list them, in their cluster", "kubectl get pvc -l app=<agents> -n <namespace>")).
+			Fix{Purpose: "Enlarge each PVC to at least <needed>.", ForFile: "Raise spec.agent.persistentVolume.size in the overlay before you create this Vald."}.then(
+				do("To list them, in their cluster", "kubectl get pvc -l app=<agents> -n <namespace>")).
 				inGeneral("Enlarge each PVC to at least twice the memory. To list them, in their cluster")).
 			inGeneral("The agents request more memory than half of a volume. Once an index fills half of its volume, saves fail without an error.").
 			because("A volume holds the last two saves."),
 		problem(IndexNotRecorded, on(VectorsSaved), "These PVCs have no record of their index: <pvcs>. An agent deletes vectors of another dimension when it starts.",
 			advise("Make sure that the dimension was <dimension>. The function records it when the agents run.").
-				then(do("To count their vectors", "kubectl chroma status vor/<name> -n <namespace>")).inGeneral("Make sure that the dimension was the same. The function records it when the agents run. To count their vectors"),
+				then(do("To count their vectors", "kubectl chroma status vor/<name> -n <namespace>")).
+				inGeneral("Make sure that the dimension was the same. The function records it when the agents run. To count their vectors"),
 			do("If this lasts, check provider-kubernetes", "kubectl get objects.kubernetes.m.crossplane.io -n <namespace>")).
 			inGeneral("Some PVCs have no record of their index. An agent deletes vectors of another dimension when it starts."),
 	}

@@ -20,23 +20,27 @@ func Volume() []Entry {
 			inGeneral("The agent built the vector indexes of some collections again from Chroma's write-ahead log. No record is lost.").
 			because("This is normal after a restore, because a backup has no indexes. It also happens after a power failure, " +
 				"because Chroma never syncs its indexes to the disk."),
-		problem(IndexNotBuilt, on(DataIntact), "The vector indexes of <collections> are damaged, and the memory limit is too small to build them again. Until you raise "+
-			"the limit, requests to these collections fail. No record is lost.",
+		problem(IndexNotBuilt, on(DataIntact),
+			"The vector indexes of <collections> are damaged, and the memory limit is too small to build them again. Until you raise "+
+				"the limit, requests to these collections fail. No record is lost.",
 			patch("To raise the memory limit", `{"resources":{"limits":{"memory":"<more-memory>"}}}`),
 			editSpec("To choose another limit, or a larger Node")).
-			inGeneral("The vector indexes of some collections are damaged, and the memory limit is too small to build them again. Until you raise the limit, requests to these collections fail. No record is lost."),
+			inGeneral("The vector indexes of some collections are damaged, and the memory limit is too small to build them again. " +
+				"Until you raise the limit, requests to these collections fail. No record is lost."),
 		problem(IndexLacksRoom, on(DataIntact), "The vector indexes of <collections> must be built again, and do not fit on the volume. "+
 			"Until it is larger, requests to these collections can fail. The agent has removed no data.",
 			patch("To enlarge the volume, after which the server restarts by itself", `{"storage":{"size":"<more-space>"}}`),
 			do("If the volume cannot grow, delete other collections. Then", "kubectl chroma restart <name> -n <namespace>")).
 			inGeneral("Some vector indexes must be built again, and do not fit on the volume. Until it is larger, requests to their collections can fail. " +
 				"The agent has removed no data."),
-		problem(IndexDamaged, on(DataIntact), "The vector indexes of <collections> are damaged, and Chroma's write-ahead log cannot restore them. Chroma still serves the records, "+
-			"documents and metadata, but not all vectors.",
+		problem(IndexDamaged, on(DataIntact),
+			"The vector indexes of <collections> are damaged, and Chroma's write-ahead log cannot restore them. Chroma still serves the records, "+
+				"documents and metadata, but not all vectors.",
 			advise("Upsert the records of these collections again, with their vectors. An update does not repair the index."),
 			do("If you lack the vectors, go back to the latest complete backup, and give up all later writes",
 				"kubectl chroma restore latest --into <name> -n <namespace> --replace").when(HasRepository)).
-			inGeneral("The vector indexes of some collections are damaged, and Chroma's write-ahead log cannot restore them. Chroma still serves the records, documents and metadata, but not all vectors."),
+			inGeneral("The vector indexes of some collections are damaged, and Chroma's write-ahead log cannot restore them. " +
+				"Chroma still serves the records, documents and metadata, but not all vectors."),
 		problem(DatabaseDamaged, on(DataIntact), "The database is damaged, so requests can fail or lack records. "+
 			"The agent no longer protects the data. SQLite's check of chroma.sqlite3 failed:",
 			do("To restore the latest backup on a new volume",
@@ -71,7 +75,8 @@ func Volume() []Entry {
 			"After a full disk, Chroma can then acknowledge writes that it never stores.",
 			advise("Set agent.mode to Enabled in the installation's settings (the chart's value input, or install --input).").
 				then(do("Then restart the server", "kubectl chroma restart <name> -n <namespace>")).when(AgentOff),
-			advise("Correct the cause, or set another image in agent.image in the installation's settings. After an hour, the next Pod tries the image <agent-image> again.").unless(AgentOff),
+			advise("Correct the cause, or set another image in agent.image in the installation's settings. "+
+				"After an hour, the next Pod tries the image <agent-image> again.").unless(AgentOff),
 			do("To start a Pod with the agent", "kubectl chroma restart <name> -n <namespace>").unless(AgentOff)).
 			because("The agent switches WAL mode off when its Pod stops. The last agent may not have done that: it was older, " +
 				"did not run, met a full disk, or lost its Node. After one orderly stop of a Pod with the agent, the server can run without it. " +
@@ -87,7 +92,8 @@ func Volume() []Entry {
 		problem(VolumeOutdated, on(DataIntact), "The volume has gone back in time: it lacks writes that the backup <newer> from <time> has. "+
 			"That backup stays, and is still latest.",
 			do("To restore it, and give up the writes since the volume went back", "kubectl chroma restore latest --into <name> -n <namespace> --replace"),
-			do("To keep the data of the volume instead, and give up the writes that it lacks", "kubectl chroma backup create <name> -n <namespace> --confirm-loss <newer>")).
+			do("To keep the data of the volume instead, and give up the writes that it lacks",
+				"kubectl chroma backup create <name> -n <namespace> --confirm-loss <newer>")).
 			inGeneral("The volume has gone back in time: it lacks writes that the last backup has. That backup stays, and is still latest.").
 			because("This happens after the revert of a snapshot, or with a stale replica of the disk. The server keeps running. " +
 				"Until you choose, its new backups count as incomplete, so they replace no earlier one."),
@@ -97,14 +103,16 @@ func Volume() []Entry {
 			advise("The protection returns at the next start, if the present data fits. If needed, raise spec.storage.size first.").
 				then(do("To restart the server", "kubectl chroma restart <name> -n <namespace>"))).
 			inGeneral("The data is intact, but a power failure can lose records of some collections.").
-			because("The agent builds a damaged index again from Chroma's write-ahead log. The log needs about as much space as the vectors. To complete it, 15 % of the volume must stay free."),
+			because("The agent builds a damaged index again from Chroma's write-ahead log. The log needs about as much space as the vectors. " +
+				"To complete it, 15 % of the volume must stay free."),
 		problem(WithoutWAL, on(DataIntact), "The data is intact, but a power failure can undo the creation of a collection, and lose its records.",
 			advise("Move the data to a PVC on a local or block disk.")).
 			because("SQLite's WAL mode does not work on this volume, for example on NFS. Without it, SQLite does not sync the end of a transaction."),
 		problem(NotChecked, on(DataIntact), "The agent has not checked the data, so a power failure can damage it.",
 			do("To check the whole database", "kubectl chroma repair <name> -n <namespace>").when(DamagedCopy),
 			advise("Set agent.image in the installation's settings (the chart's value input, or install --input). The next Pod then has the agent.").when(NoAgentImage),
-			advise("Correct the cause, or set another image in agent.image in the installation's settings (the chart's value input, or install --input). After an hour, the next Pod tries the image <agent-image> again."),
+			advise("Correct the cause, or set another image in agent.image in the installation's settings (the chart's value input, or install --input). "+
+				"After an hour, the next Pod tries the image <agent-image> again."),
 			advise("This release of function-chroma does not know <new-version>. "+unknownFiles).
 				inGeneral("This release of function-chroma does not know this version. "+unknownFiles),
 			do("To check the data, restart the server", "kubectl chroma restart <name> -n <namespace>")).

@@ -18,8 +18,11 @@ func TestParseQuery(t *testing.T) {
 		want  Query
 		err   string
 	}{
-		"Default":   {want: Query{Interval: time.Hour}},
-		"All":       {query: "since=2026-12-18T10:41:07%2B01:00&until=2026-12-18T09:41:07Z&interval=5m&collection=a%26b", want: Query{Since: at, Until: at, Interval: 5 * time.Minute, Collection: "a&b"}},
+		"Default": {want: Query{Interval: time.Hour}},
+		"All": {
+			query: "since=2026-12-18T10:41:07%2B01:00&until=2026-12-18T09:41:07Z&interval=5m&collection=a%26b",
+			want:  Query{Since: at, Until: at, Interval: 5 * time.Minute, Collection: "a&b"},
+		},
 		"Since":     {query: "since=yesterday", err: "since must be a time like 2026-12-18T09:41:07Z"},
 		"Until":     {query: "until=", err: "until must be a time like 2026-12-18T09:41:07Z"},
 		"Backwards": {query: "since=2026-12-18T09:41:07Z&until=2026-12-18T09:41:06Z", err: "until must not be before since"},

@@ -103,15 +103,21 @@ func TestPolicy(t *testing.T) {
 		address         string
 		want            outcome
 	}{
-		"AllowedNetwork":       {reason: "an entry lifts the refusal", allowed: []string{"127.0.0.0/8"}, address: "127.0.0.1", want: admitted},
-		"AllowedAddress":       {reason: "of one address too", allowed: []string{"127.0.0.1"}, address: "127.0.0.1", want: admitted},
-		"AllowedOtherAddress":  {reason: "and of no other", allowed: []string{"127.0.0.1"}, address: "127.0.0.2", want: refused},
-		"AllowedMapped":        {reason: "an address is the same in both dresses", allowed: []string{"::ffff:127.0.0.0/104"}, address: "127.0.0.1", want: admitted},
-		"AllowedName":          {reason: "a name is allowed wherever it leads", allowed: []string{"minio.local"}, names: []string{"minio.local"}, address: "169.254.1.1", want: admitted},
-		"AllowedNameCase":      {reason: "DNS has no capitals", allowed: []string{"MinIO.local"}, names: []string{"minio.LOCAL."}, address: "127.0.0.1", want: admitted},
-		"AllowedDomain":        {reason: "all names below", allowed: []string{"*.local"}, names: []string{"a.b.local"}, address: "127.0.0.1", want: admitted},
-		"AllowedDomainItself":  {reason: "but not the domain", allowed: []string{"*.local"}, names: []string{"local"}, address: "127.0.0.1", want: refused},
-		"AllowedDomainSuffix":  {reason: "nor a name that only ends so", allowed: []string{"*.local"}, names: []string{"evil-local", "evil.notlocal"}, address: "127.0.0.1", want: refused},
+		"AllowedNetwork":      {reason: "an entry lifts the refusal", allowed: []string{"127.0.0.0/8"}, address: "127.0.0.1", want: admitted},
+		"AllowedAddress":      {reason: "of one address too", allowed: []string{"127.0.0.1"}, address: "127.0.0.1", want: admitted},
+		"AllowedOtherAddress": {reason: "and of no other", allowed: []string{"127.0.0.1"}, address: "127.0.0.2", want: refused},
+		"AllowedMapped":       {reason: "an address is the same in both dresses", allowed: []string{"::ffff:127.0.0.0/104"}, address: "127.0.0.1", want: admitted},
+		"AllowedName": {
+			reason: "a name is allowed wherever it leads", allowed: []string{"minio.local"}, names: []string{"minio.local"}, address: "169.254.1.1", want: admitted,
+		},
+		"AllowedNameCase": {
+			reason: "DNS has no capitals", allowed: []string{"MinIO.local"}, names: []string{"minio.LOCAL."}, address: "127.0.0.1", want: admitted,
+		},
+		"AllowedDomain":       {reason: "all names below", allowed: []string{"*.local"}, names: []string{"a.b.local"}, address: "127.0.0.1", want: admitted},
+		"AllowedDomainItself": {reason: "but not the domain", allowed: []string{"*.local"}, names: []string{"local"}, address: "127.0.0.1", want: refused},
+		"AllowedDomainSuffix": {
+			reason: "nor a name that only ends so", allowed: []string{"*.local"}, names: []string{"evil-local", "evil.notlocal"}, address: "127.0.0.1", want: refused,
+		},
 		"AllowedIsNoList":      {reason: "allowed entries take nothing away", allowed: []string{"minio.local"}, address: "10.0.0.1", want: admitted},
 		"AllowedNotTranslated": {reason: "a translator's address is another one", allowed: []string{"127.0.0.0/8"}, address: "64:ff9b::127.0.0.1", want: refused},
 		"DeniedNetwork":        {reason: "a network is closed", denied: []string{"10.0.0.0/8"}, address: "10.0.0.1", want: denied},
@@ -125,11 +131,18 @@ func TestPolicy(t *testing.T) {
 		"AllowedShortNAT64":    {reason: "nor with another prefix", allowed: []string{"64:ff9b::10.0.0.0/8", "::10.0.0.0/8"}, address: "::1", want: refused},
 		"DeniedShortNAT64":     {reason: "which denies the same", denied: []string{"64:ff9b::10.0.0.0/8"}, address: "10.1.2.3", want: denied},
 		"AllowedLinkOfTunnel":  {reason: "IPv4 has no such length", allowed: []string{"fe80::5efe:10.0.0.1/64"}, address: "fe80::1", want: admitted},
-		"DeniedName":           {reason: "a name is closed, wherever it leads", denied: []string{"db.example.com"}, names: []string{"DB.example.com."}, address: "10.0.0.1", want: denied},
-		"DeniedAnyName":        {reason: "one of the names is enough", denied: []string{"*.kube-system.svc.cluster.local"}, names: []string{"x", "x.kube-system.svc.cluster.local."}, address: "10.0.0.1", want: denied},
-		"DeniedWins":           {reason: "what is denied stays so", allowed: []string{"10.0.0.0/8"}, denied: []string{"10.1.0.0/16"}, address: "10.1.0.1", want: denied},
-		"DeniedWinsByName":     {reason: "by name too", allowed: []string{"*.local"}, denied: []string{"a.local"}, names: []string{"a.local"}, address: "127.0.0.1", want: denied},
-		"EverythingDenied":     {reason: "then nothing is checked", denied: []string{"0.0.0.0/0", "::/0"}, address: "2a00::1", want: denied},
+		"DeniedName": {
+			reason: "a name is closed, wherever it leads", denied: []string{"db.example.com"}, names: []string{"DB.example.com."}, address: "10.0.0.1", want: denied,
+		},
+		"DeniedAnyName": {
+			reason: "one of the names is enough",
+			denied: []string{"*.kube-system.svc.cluster.local"}, names: []string{"x", "x.kube-system.svc.cluster.local."}, address: "10.0.0.1", want: denied,
+		},
+		"DeniedWins": {reason: "what is denied stays so", allowed: []string{"10.0.0.0/8"}, denied: []string{"10.1.0.0/16"}, address: "10.1.0.1", want: denied},
+		"DeniedWinsByName": {
+			reason: "by name too", allowed: []string{"*.local"}, denied: []string{"a.local"}, names: []string{"a.local"}, address: "127.0.0.1", want: denied,
+		},
+		"EverythingDenied": {reason: "then nothing is checked", denied: []string{"0.0.0.0/0", "::/0"}, address: "2a00::1", want: denied},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -206,7 +219,9 @@ func TestDeniedIsFirm(t *testing.T) {
 }
 
 func FuzzParse(f *testing.F) {
-	for _, seed := range []string{"", "*.a", "10.0.0.0/8", "::ffff:1.2.3.4/100", "::ffff:1.2.3.4/1", "::ffff:1.2.3.4/95", "fe80::1%x", "a.b.", "1.2.3", "*.*", "::/0"} {
+	for _, seed := range []string{
+		"", "*.a", "10.0.0.0/8", "::ffff:1.2.3.4/100", "::ffff:1.2.3.4/1", "::ffff:1.2.3.4/95", "fe80::1%x", "a.b.", "1.2.3", "*.*", "::/0",
+	} {
 		f.Add(seed, "a.b", "127.0.0.1")
 	}
 	f.Fuzz(func(t *testing.T, entry, name, text string) {

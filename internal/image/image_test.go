@@ -21,13 +21,31 @@ func TestParse(t *testing.T) {
 		want   Reference
 		fails  bool
 	}{
-		"Familiar":          {reason: "Without a registry docker.io is meant.", text: "chromadb/chroma:1.5.9", want: Reference{Repository: "docker.io/chromadb/chroma", Tag: "1.5.9"}},
-		"Whole":             {reason: "The whole name is the same repository.", text: "docker.io/chromadb/chroma:1.5.9", want: Reference{Repository: "docker.io/chromadb/chroma", Tag: "1.5.9"}},
-		"Index":             {reason: "The old name of docker.io is the same repository.", text: "index.docker.io/chromadb/chroma:1.5.9", want: Reference{Repository: "docker.io/chromadb/chroma", Tag: "1.5.9"}},
-		"TagAndDigest":      {reason: "The tag keeps the version known.", text: "chromadb/chroma:1.5.9@" + digest, want: Reference{Repository: "docker.io/chromadb/chroma", Tag: "1.5.9", Digest: digest}},
-		"DigestOnly":        {reason: "A digest has no version.", text: "chromadb/chroma@" + digest, want: Reference{Repository: "docker.io/chromadb/chroma", Digest: digest}},
-		"Port":              {reason: "The colon before the last slash is a port.", text: "localhost:5000/chromadb/chroma", want: Reference{Repository: "localhost:5000/chromadb/chroma"}},
-		"PortAndTag":        {reason: "The colon behind the last slash is a tag.", text: "mirror.example:5000/chroma:1.5.9", want: Reference{Repository: "mirror.example:5000/chroma", Tag: "1.5.9"}},
+		"Familiar": {
+			reason: "Without a registry docker.io is meant.", text: "chromadb/chroma:1.5.9", want: Reference{Repository: "docker.io/chromadb/chroma", Tag: "1.5.9"},
+		},
+		"Whole": {
+			reason: "The whole name is the same repository.",
+			text:   "docker.io/chromadb/chroma:1.5.9", want: Reference{Repository: "docker.io/chromadb/chroma", Tag: "1.5.9"},
+		},
+		"Index": {
+			reason: "The old name of docker.io is the same repository.",
+			text:   "index.docker.io/chromadb/chroma:1.5.9", want: Reference{Repository: "docker.io/chromadb/chroma", Tag: "1.5.9"},
+		},
+		"TagAndDigest": {
+			reason: "The tag keeps the version known.",
+			text:   "chromadb/chroma:1.5.9@" + digest, want: Reference{Repository: "docker.io/chromadb/chroma", Tag: "1.5.9", Digest: digest},
+		},
+		"DigestOnly": {
+			reason: "A digest has no version.", text: "chromadb/chroma@" + digest, want: Reference{Repository: "docker.io/chromadb/chroma", Digest: digest},
+		},
+		"Port": {
+			reason: "The colon before the last slash is a port.", text: "localhost:5000/chromadb/chroma", want: Reference{Repository: "localhost:5000/chromadb/chroma"},
+		},
+		"PortAndTag": {
+			reason: "The colon behind the last slash is a tag.",
+			text:   "mirror.example:5000/chroma:1.5.9", want: Reference{Repository: "mirror.example:5000/chroma", Tag: "1.5.9"},
+		},
 		"OneWord":           {reason: "One word is an official image.", text: "chroma", want: Reference{Repository: "docker.io/library/chroma"}},
 		"Empty":             {reason: "No image.", text: "", fails: true},
 		"Uppercase":         {reason: "Repositories are lowercase.", text: "chromadb/Chroma:1.5.9", fails: true},
@@ -77,8 +95,10 @@ func TestAllowList(t *testing.T) {
 		"Any":                 {"* allows everything.", []string{" * "}, "evil.example/x:1", true},
 		"Second":              {"Every entry counts.", []string{"ghcr.io/a", "ghcr.io/b"}, "ghcr.io/b:1", true},
 		"Default":             {"The image of Chroma is allowed by default.", DefaultRepositories(), "chromadb/chroma:1.5.9", true},
-		"DefaultDistributed":  {"The images of distributed Chroma are allowed by default.", DefaultRepositories(), "chromadb/rust-frontend-service-oss:52ce844", true},
-		"NotDefault":          {"Nothing else is.", DefaultRepositories(), "chromadb/other:1", false},
+		"DefaultDistributed": {
+			"The images of distributed Chroma are allowed by default.", DefaultRepositories(), "chromadb/rust-frontend-service-oss:52ce844", true,
+		},
+		"NotDefault": {"Nothing else is.", DefaultRepositories(), "chromadb/other:1", false},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -137,15 +157,17 @@ func TestResolve(t *testing.T) {
 		want    string // title of the version, or the reason of the refusal
 		says    string
 	}{
-		"Chroma":               {"The repository says the product.", "chromadb/chroma:1.5.9", "", "Chroma 1.5.9", ""},
-		"ChromaOnGitHub":       {"The repository says the product.", "ghcr.io/chroma-core/chroma:1.5.9@" + digest, "", "Chroma 1.5.9", ""},
-		"VecturaDB":            {"The repository says the product.", "ghcr.io/vecturadb/vecturadb:1.0.0-preview.3", "", "VecturaDB 1.0.0-preview.3", ""},
-		"SameProduct":          {"Saying what is known does no harm.", "chromadb/chroma:1.5.9", v1alpha1.ProductChroma, "Chroma 1.5.9", ""},
-		"Mirror":               {"For a mirror spec.product says it.", "mirror.example/c:1.5.9", v1alpha1.ProductChroma, "Chroma 1.5.9", ""},
-		"MirrorOfVecturaDB":    {"For a mirror spec.product says it.", "mirror.example/v:1.0.0-preview.2", v1alpha1.ProductVecturaDB, "VecturaDB 1.0.0-preview.2", ""},
-		"UnknownProduct":       {"A name that looks like Chroma says nothing.", "mirror.example/chromadb/chroma:1.5.9", "", "UnknownProduct", "Chroma or VecturaDB"},
-		"NoSuchProduct":        {"The product is one of two.", "mirror.example/c:1.5.9", "qdrant", "UnknownProduct", "Chroma or VecturaDB"},
-		"ProductMismatch":      {"spec.product cannot turn one product into the other.", "chromadb/chroma:1.5.9", v1alpha1.ProductVecturaDB, "ProductMismatch", "spec.product is vecturadb"},
+		"Chroma":            {"The repository says the product.", "chromadb/chroma:1.5.9", "", "Chroma 1.5.9", ""},
+		"ChromaOnGitHub":    {"The repository says the product.", "ghcr.io/chroma-core/chroma:1.5.9@" + digest, "", "Chroma 1.5.9", ""},
+		"VecturaDB":         {"The repository says the product.", "ghcr.io/vecturadb/vecturadb:1.0.0-preview.3", "", "VecturaDB 1.0.0-preview.3", ""},
+		"SameProduct":       {"Saying what is known does no harm.", "chromadb/chroma:1.5.9", v1alpha1.ProductChroma, "Chroma 1.5.9", ""},
+		"Mirror":            {"For a mirror spec.product says it.", "mirror.example/c:1.5.9", v1alpha1.ProductChroma, "Chroma 1.5.9", ""},
+		"MirrorOfVecturaDB": {"For a mirror spec.product says it.", "mirror.example/v:1.0.0-preview.2", v1alpha1.ProductVecturaDB, "VecturaDB 1.0.0-preview.2", ""},
+		"UnknownProduct":    {"A name that looks like Chroma says nothing.", "mirror.example/chromadb/chroma:1.5.9", "", "UnknownProduct", "Chroma or VecturaDB"},
+		"NoSuchProduct":     {"The product is one of two.", "mirror.example/c:1.5.9", "qdrant", "UnknownProduct", "Chroma or VecturaDB"},
+		"ProductMismatch": {
+			"spec.product cannot turn one product into the other.", "chromadb/chroma:1.5.9", v1alpha1.ProductVecturaDB, "ProductMismatch", "spec.product is vecturadb",
+		},
 		"NotAllowed":           {"The allow-list is asked before the product.", "evil.example/chroma:1.5.9", "", "ImageNotAllowed", "evil.example/chroma"},
 		"Invalid":              {"What cannot be parsed cannot run.", "chromadb/chroma:", "", "ImageInvalid", ""},
 		"Latest":               {"latest moves.", "chromadb/chroma:latest", "", "ImageWithoutVersion", "1.5.9"},

@@ -22,7 +22,10 @@ func TestStepOverridesInstallation(t *testing.T) {
 		"Installation":     {"Its settings apply without a copy of the Composition.", ours, onePod, "", pvcs(pod, cluster, ours)},
 		"OtherSection":     {"A step replaces only its sections.", ours, onePod, `{"checks": {}}`, pvcs(pod, cluster, ours)},
 		"SameSection":      {"A step replaces a whole section.", ours, onePod, `{"pvcs": {}}`, pvcs(once, cluster, ours)},
-		"OnlyKind":         {"A reference without a name has always meant default.", ours, "", `{"pvcs": {"providerConfigRef": {"kind": "ProviderConfig"}}}`, pvcs(once, "ProviderConfig", "default")},
+		"OnlyKind": {
+			"A reference without a name has always meant default.", ours, "", `{"pvcs": {"providerConfigRef": {"kind": "ProviderConfig"}}}`,
+			pvcs(once, "ProviderConfig", "default"),
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -150,7 +150,9 @@ func parseSecurity(in *input.Security, out *Security) field.ErrorList {
 		}
 	}
 	if in.Assignment != input.IDAssignmentPlatform {
-		*out = Security{RunAsUser: cmp.Or(in.RunAsUser, new(DefaultID)), RunAsGroup: cmp.Or(in.RunAsGroup, new(DefaultID)), FSGroup: cmp.Or(in.FSGroup, new(DefaultID))}
+		*out = Security{
+			RunAsUser: cmp.Or(in.RunAsUser, new(DefaultID)), RunAsGroup: cmp.Or(in.RunAsGroup, new(DefaultID)), FSGroup: cmp.Or(in.FSGroup, new(DefaultID)),
+		}
 	} else if cmp.Or(in.RunAsUser, in.RunAsGroup, in.FSGroup) != nil {
 		invalid = append(invalid, field.Forbidden(path, "with assignment Platform leave out runAsUser, runAsGroup and fsGroup: the platform assigns them"))
 	}

@@ -16,8 +16,10 @@ func TestPVCs(t *testing.T) {
 		want    PVCs
 		refusal string
 	}{
-		"pvcs: " + fields:                   {want: set},
-		"pvcs: {}":                          {want: PVCs{AccessMode: corev1.ReadWriteOnce, ProviderConfig: ProviderConfig{Kind: "ClusterProviderConfig", Name: "default"}}},
+		"pvcs: " + fields: {want: set},
+		"pvcs: {}": {
+			want: PVCs{AccessMode: corev1.ReadWriteOnce, ProviderConfig: ProviderConfig{Kind: "ClusterProviderConfig", Name: "default"}},
+		},
 		"pvcs: {accessMode: ReadWriteMany}": {refusal: "pvcs.accessMode: Unsupported value"},
 		"claims: " + fields:                 {refusal: `unknown field "claims"`},
 	} {

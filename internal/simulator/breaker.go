@@ -72,5 +72,8 @@ func (c *Cluster) responsive(composite store.Key) condition {
 		return condition{kind: conditionResponsive, status: statusTrue, reason: "WatchCircuitClosed"}
 	}
 	source := strings.TrimSuffix(fmt.Sprintf("%s/%s (%s)", b.source.GVK.Kind, b.source.Name, b.source.Namespace), " ()")
-	return condition{kind: conditionResponsive, status: statusFalse, reason: "WatchCircuitOpen", message: "Too many watch events from " + source + ". Allowing events periodically."}
+	return condition{
+		kind: conditionResponsive, status: statusFalse, reason: "WatchCircuitOpen",
+		message: "Too many watch events from " + source + ". Allowing events periodically.",
+	}
 }

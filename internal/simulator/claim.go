@@ -67,7 +67,9 @@ func (r *claimed) reconcile() error {
 		r.mark(ready())
 	} else {
 		r.cluster.event(r.key, EventNormal, "BindCompositeResource", "Composite resource is not yet ready")
-		r.mark(condition{kind: conditionReady, status: statusFalse, reason: "Waiting", message: "Composite resource claim is waiting for composite resource to become Ready"})
+		r.mark(condition{
+			kind: conditionReady, status: statusFalse, reason: "Waiting", message: "Composite resource claim is waiting for composite resource to become Ready",
+		})
 	}
 	return r.updateStatus()
 }

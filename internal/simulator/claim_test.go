@@ -25,7 +25,11 @@ func kindServerPVC() schema.GroupVersionKind { return kindServer() }
 func claimed(request *fnv1.RunFunctionRequest, r *fnv1.RunFunctionResponse) {
 	reference := request.GetObserved().GetComposite().GetResource().AsMap()["spec"].(map[string]any)["claimRef"].(map[string]any)
 	name, namespace := reference["name"].(string), reference["namespace"].(string)
-	for role, content := range map[string]map[string]any{"pod": podOf(name, newer), "pvc": pvcObject(name, namespace), "config": {"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": name + "-config"}}} {
+	for role, content := range map[string]map[string]any{
+		"pod": podOf(name, newer), "pvc": pvcObject(name, namespace), "config": {
+			"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": name + "-config"},
+		},
+	} {
 		content["metadata"].(map[string]any)["namespace"] = namespace
 		r.Desired.Resources[role].Resource = message(content)
 	}
@@ -33,7 +37,9 @@ func claimed(request *fnv1.RunFunctionRequest, r *fnv1.RunFunctionResponse) {
 
 func newClaimed(t *testing.T) *cluster {
 	t.Helper()
-	c := newCluster(t, simulator.Config{Seed: 1, Composites: []simulator.Composite{{Kind: kindXServer(), Claim: kindServerPVC(), Function: &fake{change: claimed}}}})
+	c := newCluster(t, simulator.Config{
+		Seed: 1, Composites: []simulator.Composite{{Kind: kindXServer(), Claim: kindServerPVC(), Function: &fake{change: claimed}}},
+	})
 	claim := object(kindServerPVC(), simulator.Namespace, "demo", map[string]any{"spec": map[string]any{"image": newer}})
 	claim.SetAnnotations(map[string]string{"allow": "true", "kubectl.kubernetes.io/last": "x"})
 	applied(t, c, claim)
@@ -55,7 +61,8 @@ func TestClaimBackedKind(t *testing.T) {
 	if diff := cmp.Diff(map[string]string{"allow": "true"}, xr.GetAnnotations()); diff != "" {
 		t.Errorf("annotations of the claim reach the composite resource, but for kubectl's own: -want, +got:\n%s", diff)
 	}
-	if got := conditionLine(claim, "Ready") + ", " + conditionLine(claim, "ServerReady") + ", " + untyped.Text(claim, "status", "image"); got != "True Available, True PodReady, "+newer {
+	if got := conditionLine(claim, "Ready") + ", " + conditionLine(claim, "ServerReady") + ", " + untyped.Text(claim,
+		"status", "image"); got != "True Available, True PodReady, "+newer {
 		t.Errorf("conditions and status flow to the claim, got %s", got)
 	}
 	if pod := podIn(c); pod == nil || metav1.GetControllerOf(pod).Name != xr.GetName() || pod.GetLabels()["crossplane.io/claim-name"] != "demo" {
@@ -74,7 +81,9 @@ func TestClaimBackedKindIsDeleted(t *testing.T) {
 			c := newClaimed(t)
 			must(t, c.Delete(kindServerPVC(), simulator.Namespace, "demo", propagation))
 			settled(t, c)
-			for _, o := range []*unstructured.Unstructured{c.Get(kindServerPVC(), simulator.Namespace, "demo"), podIn(c), c.Get(kindObject(), simulator.Namespace, "demo-pvc")} {
+			for _, o := range []*unstructured.Unstructured{
+				c.Get(kindServerPVC(), simulator.Namespace, "demo"), podIn(c), c.Get(kindObject(), simulator.Namespace, "demo-pvc"),
+			} {
 				if o != nil {
 					t.Errorf("%s must be gone", store.KeyOf(o))
 				}
@@ -95,7 +104,8 @@ func TestClaimBackedKindIsDeleted(t *testing.T) {
 		must(t, c.Delete(kindServerPVC(), simulator.Namespace, "demo", ""))
 		c.Advance(10_000_000_000)
 		claim := c.Get(kindServerPVC(), simulator.Namespace, "demo")
-		want := `False ReconcileError cannot delete bound composite resource: xsrvs.proto.example.org "` + xServer(t, c).GetName() + `" is forbidden: ValidatingAdmissionPolicy 'guard' with binding 'guard' denied request: no`
+		want := `False ReconcileError cannot delete bound composite resource: xsrvs.proto.example.org "` + xServer(t, c).
+			GetName() + `" is forbidden: ValidatingAdmissionPolicy 'guard' with binding 'guard' denied request: no`
 		if diff := cmp.Diff(want, conditionLine(claim, "Synced")); diff != "" {
 			t.Errorf("Synced of the claim that hangs: -want, +got:\n%s", diff)
 		}

@@ -165,7 +165,9 @@ func (r *reconciliation) end(err error) {
 	r.mark(notSynced(message))
 	for existing := range untyped.Items(r.object, "status", "conditions") {
 		if kind := typeOf(existing); !crossplanesOwn(kind) && !slices.Contains(r.given, kind) {
-			r.mark(condition{kind: kind, status: statusUnknown, reason: "FatalError", message: "A fatal error occurred before the status of this condition could be determined."})
+			r.mark(condition{
+				kind: kind, status: statusUnknown, reason: "FatalError", message: "A fatal error occurred before the status of this condition could be determined.",
+			})
 		}
 	}
 	_ = r.updateStatus() // Crossplane ignores the error.

@@ -119,7 +119,8 @@ func TestComposition(t *testing.T) {
 				applied(t, c, server("demo", newer))
 				must(t, c.Annotate(store.Kind("v1", "ConfigMap"), simulator.Namespace, "demo-config", "crossplane.io/composition-resource-name", ""))
 				c.Advance(5 * time.Second)
-				want := `False ReconcileError cannot compose resources: cannot get existing composed resources: encountered composed resource without required "crossplane.io/composition-resource-name" annotation`
+				want := `False ReconcileError cannot compose resources: cannot get existing composed resources: ` +
+					`encountered composed resource without required "crossplane.io/composition-resource-name" annotation`
 				if got := conditionLine(xrOf(c), "Synced"); got != want {
 					t.Errorf("Synced: got %s", got)
 				}
@@ -147,7 +148,9 @@ func TestComposition(t *testing.T) {
 				must(t, c.Apply(owner))
 				yes := true
 				theirs := object(store.Kind("v1", "ConfigMap"), simulator.Namespace, "demo-config", nil)
-				theirs.SetOwnerReferences([]metav1.OwnerReference{{APIVersion: "v1", Kind: "ConfigMap", Name: "owner", UID: c.Get(store.Kind("v1", "ConfigMap"), simulator.Namespace, "owner").GetUID(), Controller: &yes}})
+				theirs.SetOwnerReferences([]metav1.OwnerReference{
+					{APIVersion: "v1", Kind: "ConfigMap", Name: "owner", UID: c.Get(store.Kind("v1", "ConfigMap"), simulator.Namespace, "owner").GetUID(), Controller: &yes},
+				})
 				must(t, c.Apply(theirs, server("demo", newer)))
 				c.Advance(5 * time.Second)
 				if got := conditionLine(xrOf(c), "Synced"); got != "False ReconcileError Unsynced resources: config" {
@@ -189,7 +192,9 @@ func TestComposition(t *testing.T) {
 				c := newFake(t, f, nil)
 				must(t, c.Apply(server("demo", newer)))
 				c.Advance(500 * time.Millisecond)
-				if got := conditionLine(xrOf(c), "Synced"); len(f.calls)%6 != 0 || got != `False ReconcileError cannot compose resources: cannot run Composition pipeline step "compose": cannot run Function "function": requirements didn't stabilize after the maximum number of iterations (5)` {
+				if got := conditionLine(xrOf(c), "Synced"); len(f.calls)%6 != 0 ||
+					got != `False ReconcileError cannot compose resources: cannot run Composition pipeline step "compose": cannot run Function "function": `+
+						`requirements didn't stabilize after the maximum number of iterations (5)` {
 					t.Errorf("after %d calls: %s", len(f.calls), got)
 				}
 			},

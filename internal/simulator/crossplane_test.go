@@ -69,7 +69,8 @@ func TestRefusedWrites(t *testing.T) {
 		r.Desired.Resources["pod"] = &fnv1.Resource{Resource: message(content)}
 	}
 	type want struct{ synced, ready, custom, image, event string }
-	const forbidden = `cannot compose resources: cannot apply composed resource "pod": pods "demo-1" is forbidden: exceeded quota: few, requested: pods=1, used: pods=0, limited: pods=0`
+	const forbidden = `cannot compose resources: cannot apply composed resource "pod": pods "demo-1" is forbidden: ` +
+		`exceeded quota: few, requested: pods=1, used: pods=0, limited: pods=0`
 	cases := map[string]struct {
 		reason string
 		before func(*testing.T, *cluster)
@@ -90,7 +91,8 @@ func TestRefusedWrites(t *testing.T) {
 			change: tooMuch,
 			want: want{
 				synced: "False ReconcileError Unsynced resources: pod", ready: "False Creating Unready resources: pod", custom: "True PodReady", image: newer,
-				event: `cannot apply composed resource "pod": Pod "demo-1" is invalid: spec.containers[0].resources.requests: Invalid value: "2Gi": must be less than or equal to memory limit of 1Gi`,
+				event: `cannot apply composed resource "pod": Pod "demo-1" is invalid: spec.containers[0].resources.requests: ` +
+					`Invalid value: "2Gi": must be less than or equal to memory limit of 1Gi`,
 			},
 		},
 		"409IsSilent": {
@@ -117,9 +119,11 @@ func TestRefusedWrites(t *testing.T) {
 				must(t, c.Delete(kindNamespace(), "", simulator.Namespace, ""))
 			},
 			want: want{
-				synced: `False ReconcileError cannot compose resources: cannot apply composed resource "pod": pods "demo-1" is forbidden: unable to create new content in namespace default because it is being terminated`,
-				ready:  "True Available", custom: "Unknown FatalError " + unknownYet, image: older,
-				event: `cannot compose resources: cannot apply composed resource "pod": pods "demo-1" is forbidden: unable to create new content in namespace default because it is being terminated`,
+				synced: `False ReconcileError cannot compose resources: cannot apply composed resource "pod": pods "demo-1" is forbidden: ` +
+					`unable to create new content in namespace default because it is being terminated`,
+				ready: "True Available", custom: "Unknown FatalError " + unknownYet, image: older,
+				event: `cannot compose resources: cannot apply composed resource "pod": pods "demo-1" is forbidden: ` +
+					`unable to create new content in namespace default because it is being terminated`,
 			},
 		},
 	}
@@ -144,7 +148,10 @@ func TestRefusedWrites(t *testing.T) {
 				c.reconcile(key)
 			}
 			xr := xrOf(c)
-			got := want{synced: conditionLine(xr, "Synced"), ready: conditionLine(xr, "Ready"), custom: conditionLine(xr, "ServerReady"), image: untyped.Text(xr, "status", "image")}
+			got := want{
+				synced: conditionLine(xr, "Synced"), ready: conditionLine(xr, "Ready"), custom: conditionLine(xr, "ServerReady"),
+				image: untyped.Text(xr, "status", "image"),
+			}
 			for _, e := range c.Events() {
 				if e.Type == simulator.EventWarning && e.Reason == "ComposeResources" {
 					got.event = e.Message
@@ -197,7 +204,9 @@ func TestResourceVersionInDesired(t *testing.T) {
 			u.SetNamespace(simulator.Namespace)
 			u.SetResourceVersion("1")
 			return u
-		}(), store.Options{Manager: "m"}); err == nil || err.Error() != `Operation cannot be fulfilled on pods "demo-1": the object has been modified; please apply your changes to the latest version and try again` {
+		}(), store.Options{Manager: "m"}); err == nil ||
+			err.Error() != `Operation cannot be fulfilled on pods "demo-1": the object has been modified; `+
+				`please apply your changes to the latest version and try again` {
 			t.Errorf("stale apply: got %v", err)
 		}
 		if got := c.Store().Version(); got != version {
@@ -251,7 +260,8 @@ func TestReconciliationWritesInOrder(t *testing.T) {
 	}
 	want := []string{
 		"update Pod updated [metadata.labels.crossplane.io/composite: demo -> (none)]",
-		"delete Pod marked for deletion [metadata.deletionGracePeriodSeconds: (none) -> 30 metadata.deletionTimestamp: (none) -> 2026-01-01T00:00:31Z metadata.finalizers: (none) -> [foregroundDeletion]]",
+		"delete Pod marked for deletion [metadata.deletionGracePeriodSeconds: (none) -> 30 metadata.deletionTimestamp: " +
+			"(none) -> 2026-01-01T00:00:31Z metadata.finalizers: (none) -> [foregroundDeletion]]",
 	}
 	if diff := cmp.Diff(want, got[:min(2, len(got))]); diff != "" {
 		t.Errorf("first writes of a reconciliation that drops the Pod: -want, +got:\n%s", diff)

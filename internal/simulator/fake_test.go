@@ -86,16 +86,22 @@ func (f *fake) RunFunction(_ context.Context, request *fnv1.RunFunctionRequest) 
 		Desired: &fnv1.State{
 			Composite: &fnv1.Resource{Resource: message(map[string]any{"status": map[string]any{"image": image}})},
 			Resources: map[string]*fnv1.Resource{
-				"config": {Resource: message(map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": name + "-config"}, "data": map[string]any{"config.yaml": "port: 8000"}}), Ready: fnv1.Ready_READY_TRUE},
-				"pvc":    {Resource: message(pvcObject(name, namespace)), Ready: fnv1.Ready_READY_TRUE},
-				"pod":    {Resource: message(podOf(name, image)), Ready: fnv1.Ready_READY_TRUE},
+				"config": {
+					Resource: message(map[string]any{
+						"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": name + "-config"}, "data": map[string]any{"config.yaml": "port: 8000"},
+					}), Ready: fnv1.Ready_READY_TRUE,
+				},
+				"pvc": {Resource: message(pvcObject(name, namespace)), Ready: fnv1.Ready_READY_TRUE},
+				"pod": {Resource: message(podOf(name, image)), Ready: fnv1.Ready_READY_TRUE},
 			},
 		},
 		Requirements: &fnv1.Requirements{Resources: map[string]*fnv1.ResourceSelector{
 			"pod": selector("Pod", namespace, name+"-1"),
 			"pvc": selector("PersistentVolumeClaim", namespace, name+"-1"),
 		}},
-		Conditions: []*fnv1.Condition{{Type: "ServerReady", Status: fnv1.Status_STATUS_CONDITION_TRUE, Reason: "PodReady", Target: fnv1.Target_TARGET_COMPOSITE_AND_CLAIM.Enum()}},
+		Conditions: []*fnv1.Condition{
+			{Type: "ServerReady", Status: fnv1.Status_STATUS_CONDITION_TRUE, Reason: "PodReady", Target: fnv1.Target_TARGET_COMPOSITE_AND_CLAIM.Enum()},
+		},
 	}
 	if f.change != nil {
 		f.change(request, response)

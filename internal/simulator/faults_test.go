@@ -54,7 +54,8 @@ func TestApplyToTerminatingPod(t *testing.T) {
 	if pod.GetUID() != before.GetUID() || !deleting(pod) || imageOf(pod) != newer {
 		t.Errorf("want the terminating Pod with the new image, got %v", pod)
 	}
-	if _, err := c.Store().Create(&unstructured.Unstructured{Object: before.DeepCopy().Object}, store.Options{Manager: "kubectl-create"}); err == nil || err.Error() != `object is being deleted: pods "demo-1" already exists` {
+	if _, err := c.Store().Create(&unstructured.Unstructured{Object: before.DeepCopy().Object}, store.Options{Manager: "kubectl-create"}); err == nil ||
+		err.Error() != `object is being deleted: pods "demo-1" already exists` {
 		t.Errorf("create beside a terminating Pod: got %v", err)
 	}
 	settled(t, c)

@@ -88,7 +88,8 @@ func TestManagedFields(t *testing.T) {
 				t.Errorf("\n%s\nExtractPod(...): -want image, +got:\n%s", tc.reason, diff)
 			}
 			before := c.Get(kindPod(), simulator.Namespace, "demo-1")
-			after, err := c.Store().Apply(intent, store.Options{Actor: "crossplane", Manager: simulator.ComposedManager(c.Get(kindServer(), simulator.Namespace, "demo"))})
+			after, err := c.Store().
+				Apply(intent, store.Options{Actor: "crossplane", Manager: simulator.ComposedManager(c.Get(kindServer(), simulator.Namespace, "demo"))})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -55,7 +55,9 @@ func (c garbageCollector) deleteInBackground(o *unstructured.Unstructured, _ []*
 
 // collectOwned deletes an object whose owners are gone, or wait for it in the foreground. An object that has other owners
 // loses its references to these.
-func (c garbageCollector) collectOwned(o *unstructured.Unstructured, all []*unstructured.Unstructured, byUID map[string]*unstructured.Unstructured) (wrote bool, err error) {
+func (c garbageCollector) collectOwned(
+	o *unstructured.Unstructured, all []*unstructured.Unstructured, byUID map[string]*unstructured.Unstructured,
+) (wrote bool, err error) {
 	owners := o.GetOwnerReferences()
 	options := store.DeleteOptions{Actor: ActorCollector, UID: o.GetUID()}
 	var dangling []types.UID

@@ -22,7 +22,8 @@ func podIn(c *cluster) *unstructured.Unstructured {
 func state(c *cluster) string {
 	for _, o := range untyped.At[[]any](podIn(c), "status", "containerStatuses") {
 		report := &unstructured.Unstructured{Object: o.(map[string]any)}
-		return untyped.Text(podIn(c), "status", "phase") + " " + untyped.Text(report, "state", "waiting", "reason") + " " + untyped.Text(report, "lastState", "terminated", "reason")
+		return untyped.Text(podIn(c), "status", "phase") + " " + untyped.Text(report, "state", "waiting",
+			"reason") + " " + untyped.Text(report, "lastState", "terminated", "reason")
 	}
 	return untyped.Text(podIn(c), "status", "phase") + "  " + untyped.Text(podIn(c), "status", "reason")
 }
@@ -35,13 +36,27 @@ func TestPodStates(t *testing.T) {
 		want   string
 		ready  string
 	}{
-		"Ready":            {reason: "A server that starts and answers.", want: "Running  ", ready: "True"},
-		"ImagePullBackOff": {reason: "An image that cannot be pulled.", before: func(c *cluster) { c.SetImageFault(newer, simulator.ImageFault{Pull: true}) }, want: "Pending ImagePullBackOff ", ready: "False"},
-		"CrashLoopBackOff": {reason: "A server that panics.", before: func(c *cluster) { c.SetImageFault(newer, simulator.ImageFault{Exits: true, ExitCode: 101}) }, want: "Running CrashLoopBackOff Error", ready: "False"},
-		"OOMKilled": {reason: "A server that is killed for its memory.", before: func(c *cluster) { c.SetImageFault(newer, simulator.ImageFault{Exits: true, ExitCode: 137, OOM: true}) },
-			want: "Running CrashLoopBackOff OOMKilled", ready: "False"},
-		"Completed":  {reason: "A server that exits 0 is restarted too.", before: func(c *cluster) { c.SetImageFault(newer, simulator.ImageFault{Exits: true}) }, want: "Running CrashLoopBackOff Completed", ready: "False"},
-		"NeverReady": {reason: "A server that runs and does not answer.", before: func(c *cluster) { c.SetImageFault(newer, simulator.ImageFault{NeverReady: true}) }, want: "Running  ", ready: "False"},
+		"Ready": {reason: "A server that starts and answers.", want: "Running  ", ready: "True"},
+		"ImagePullBackOff": {
+			reason: "An image that cannot be pulled.",
+			before: func(c *cluster) { c.SetImageFault(newer, simulator.ImageFault{Pull: true}) }, want: "Pending ImagePullBackOff ", ready: "False",
+		},
+		"CrashLoopBackOff": {
+			reason: "A server that panics.",
+			before: func(c *cluster) { c.SetImageFault(newer, simulator.ImageFault{Exits: true, ExitCode: 101}) },
+			want:   "Running CrashLoopBackOff Error", ready: "False",
+		},
+		"OOMKilled": {reason: "A server that is killed for its memory.",
+			before: func(c *cluster) { c.SetImageFault(newer, simulator.ImageFault{Exits: true, ExitCode: 137, OOM: true}) },
+			want:   "Running CrashLoopBackOff OOMKilled", ready: "False"},
+		"Completed": {
+			reason: "A server that exits 0 is restarted too.",
+			before: func(c *cluster) { c.SetImageFault(newer, simulator.ImageFault{Exits: true}) }, want: "Running CrashLoopBackOff Completed", ready: "False",
+		},
+		"NeverReady": {
+			reason: "A server that runs and does not answer.",
+			before: func(c *cluster) { c.SetImageFault(newer, simulator.ImageFault{NeverReady: true}) }, want: "Running  ", ready: "False",
+		},
 		"Evicted": {reason: "The kubelet ends the Pod for good.", after: func(t *testing.T, c *cluster) {
 			t.Helper()
 			if !c.EvictPod(simulator.Namespace, "demo-1", "Failed") {
@@ -99,8 +114,11 @@ func TestGracePeriod(t *testing.T) {
 		atLeast time.Duration
 		atMost  time.Duration
 	}{
-		"ObeysTerm":   {reason: "A server that obeys SIGTERM is gone soon.", atLeast: time.Second, atMost: 3 * time.Second},
-		"IgnoresTerm": {reason: "One that does not is killed at the end of its grace period.", fault: simulator.ImageFault{IgnoresTerm: true}, atLeast: 30 * time.Second, atMost: 32 * time.Second},
+		"ObeysTerm": {reason: "A server that obeys SIGTERM is gone soon.", atLeast: time.Second, atMost: 3 * time.Second},
+		"IgnoresTerm": {
+			reason: "One that does not is killed at the end of its grace period.",
+			fault:  simulator.ImageFault{IgnoresTerm: true}, atLeast: 30 * time.Second, atMost: 32 * time.Second,
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

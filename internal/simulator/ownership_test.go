@@ -53,13 +53,17 @@ func TestPVCEndsWithItsOwner(t *testing.T) {
 }
 
 func TestPVCOutlivesItsComposite(t *testing.T) {
-	for name, propagation := range map[string]metav1.DeletionPropagation{"Background": metav1.DeletePropagationBackground, "Foreground": metav1.DeletePropagationForeground} {
+	for name, propagation := range map[string]metav1.DeletionPropagation{
+		"Background": metav1.DeletePropagationBackground, "Foreground": metav1.DeletePropagationForeground,
+	} {
 		t.Run(name, func(t *testing.T) {
 			c := newFake(t, &fake{}, nil)
 			applied(t, c, server("demo", newer))
 			must(t, c.Delete(kindServer(), simulator.Namespace, "demo", propagation))
 			settled(t, c)
-			for kind, o := range map[string]*unstructured.Unstructured{"Srv": xrOf(c), "Pod": c.Get(kindPod(), simulator.Namespace, "demo-1"), "Object": c.Get(kindObject(), simulator.Namespace, "demo-pvc")} {
+			for kind, o := range map[string]*unstructured.Unstructured{
+				"Srv": xrOf(c), "Pod": c.Get(kindPod(), simulator.Namespace, "demo-1"), "Object": c.Get(kindObject(), simulator.Namespace, "demo-pvc"),
+			} {
 				if o != nil {
 					t.Errorf("the %s must be gone, got %v", kind, o)
 				}

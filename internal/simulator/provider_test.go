@@ -69,7 +69,8 @@ func TestProviderKubernetes(t *testing.T) {
 			run: func(t *testing.T, c *cluster) {
 				t.Helper()
 				applied(t, c, objectFor("k9", withoutDelete(), pvcManifest("1Gi", map[string]any{"serial": "1"}, nil)))
-				got := conditionLine(obj(c), "Ready") + ", " + conditionLine(obj(c), "Synced") + ", " + untyped.Text(obj(c), "status", "atProvider", "manifest", "metadata", "uid")
+				got := conditionLine(obj(c), "Ready") + ", " + conditionLine(obj(c), "Synced") + ", " + untyped.Text(obj(c),
+					"status", "atProvider", "manifest", "metadata", "uid")
 				if diff := cmp.Diff("True Available, True ReconcileSuccess, "+uidOf(pvc(c)), got); diff != "" {
 					t.Errorf("Object: -want, +got:\n%s", diff)
 				}
@@ -156,7 +157,9 @@ func TestProviderKubernetes(t *testing.T) {
 				}
 				must(t, c.Delete(kindPVC(), simulator.Namespace, "k9-pvc", ""))
 				c.Advance(11 * time.Minute)
-				want := `True Available, False ReconcileError update failed: cannot apply object: cannot create object: Operation cannot be fulfilled on persistentvolumeclaims "k9-pvc": uid mismatch: the provided object specified uid ` + uid + `, and no existing object was found`
+				want := `True Available, False ReconcileError update failed: cannot apply object: cannot create object: ` +
+					`Operation cannot be fulfilled on persistentvolumeclaims "k9-pvc": uid mismatch: the provided object specified uid ` +
+					uid + `, and no existing object was found`
 				if diff := cmp.Diff(want, conditionLine(obj(c), "Ready")+", "+conditionLine(obj(c), "Synced")); diff != "" || pvc(c) != nil {
 					t.Errorf("PVC %v, Object: -want, +got:\n%s", pvc(c), diff)
 				}
@@ -171,7 +174,9 @@ func TestProviderKubernetes(t *testing.T) {
 				applied(t, c, objectFor("k9", withoutDelete(), pvcManifest("1Gi", nil, map[string]any{"uid": uid})))
 				must(t, c.Delete(kindPVC(), simulator.Namespace, "k9-pvc", ""))
 				c.Advance(11 * time.Minute)
-				want := `False Creating, False ReconcileError create failed: cannot create object: cannot create object: Operation cannot be fulfilled on persistentvolumeclaims "k9-pvc": uid mismatch: the provided object specified uid ` + uid + `, and no existing object was found`
+				want := `False Creating, False ReconcileError create failed: cannot create object: cannot create object: ` +
+					`Operation cannot be fulfilled on persistentvolumeclaims "k9-pvc": uid mismatch: the provided object specified uid ` +
+					uid + `, and no existing object was found`
 				if diff := cmp.Diff(want, conditionLine(obj(c), "Ready")+", "+conditionLine(obj(c), "Synced")); diff != "" || pvc(c) != nil {
 					t.Errorf("PVC %v, Object: -want, +got:\n%s", pvc(c), diff)
 				}
@@ -193,10 +198,12 @@ func TestProviderKubernetes(t *testing.T) {
 			reason: "Synced=False with these words, Ready=False Creating.",
 			run: func(t *testing.T, c *cluster) {
 				t.Helper()
-				must(t, c.Apply(object(kindQuota(), simulator.Namespace, "few", map[string]any{"spec": map[string]any{"hard": map[string]any{"persistentvolumeclaims": "0"}}})))
+				must(t,
+					c.Apply(object(kindQuota(), simulator.Namespace, "few", map[string]any{"spec": map[string]any{"hard": map[string]any{"persistentvolumeclaims": "0"}}})))
 				must(t, c.Apply(objectFor("k9", withoutDelete(), pvcManifest("1Gi", nil, nil))))
 				c.Advance(5 * time.Second)
-				want := `False Creating, False ReconcileError create failed: cannot create object: cannot create object: persistentvolumeclaims "k9-pvc" is forbidden: exceeded quota: few, requested: persistentvolumeclaims=1, used: persistentvolumeclaims=0, limited: persistentvolumeclaims=0`
+				want := `False Creating, False ReconcileError create failed: cannot create object: cannot create object: persistentvolumeclaims "k9-pvc" is forbidden: ` +
+					`exceeded quota: few, requested: persistentvolumeclaims=1, used: persistentvolumeclaims=0, limited: persistentvolumeclaims=0`
 				if diff := cmp.Diff(want, conditionLine(obj(c), "Ready")+", "+conditionLine(obj(c), "Synced")); diff != "" {
 					t.Errorf("Object: -want, +got:\n%s", diff)
 				}
@@ -210,7 +217,8 @@ func TestProviderKubernetes(t *testing.T) {
 				bound(t, c)
 				must(t, c.Apply(objectFor("k9", withoutDelete(), pvcManifest("1Gi", map[string]any{"serial": "2"}, nil))))
 				c.Advance(5 * time.Second)
-				want := `1, True Available, False ReconcileError observe failed: cannot get desired state: cannot dry run SSA: PersistentVolumeClaim "k9-pvc" is invalid: spec.resources.requests.storage: Forbidden: field can not be less than status.capacity`
+				want := `1, True Available, False ReconcileError observe failed: cannot get desired state: cannot dry run SSA: ` +
+					`PersistentVolumeClaim "k9-pvc" is invalid: spec.resources.requests.storage: Forbidden: field can not be less than status.capacity`
 				if diff := cmp.Diff(want, pvc(c).GetAnnotations()["serial"]+", "+conditionLine(obj(c), "Ready")+", "+conditionLine(obj(c), "Synced")); diff != "" {
 					t.Errorf("Object: -want, +got:\n%s", diff)
 				}
@@ -223,7 +231,9 @@ func TestProviderKubernetes(t *testing.T) {
 				applied(t, c, objectFor("k9", withoutDelete(), pvcManifest("1Gi", nil, nil)))
 				must(t, c.Apply(objectFor("k9", withoutDelete(), pvcManifest("2Gi", nil, nil))))
 				c.Advance(5 * time.Second)
-				if got := conditionLine(obj(c), "Synced"); !strings.HasSuffix(got, `PersistentVolumeClaim "k9-pvc" is invalid: spec: Forbidden: spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims`) {
+				if got := conditionLine(obj(c), "Synced"); !strings.HasSuffix(got,
+					`PersistentVolumeClaim "k9-pvc" is invalid: spec: Forbidden: `+
+						`spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims`) {
 					t.Errorf("Synced: got %s", got)
 				}
 			},
@@ -265,7 +275,8 @@ func TestProviderKubernetes(t *testing.T) {
 				must(t, c.Delete(store.Kind("kubernetes.m.crossplane.io/v1alpha1", "ProviderConfig"), simulator.Namespace, "default", ""))
 				must(t, c.Apply(objectFor("k9", withoutDelete(), pvcManifest("1Gi", nil, nil))))
 				c.Advance(time.Second)
-				if got := conditionLine(obj(c), "Synced"); got != `False ReconcileError connect failed: cannot get provider config: ProviderConfig.kubernetes.m.crossplane.io "default" not found` {
+				if got := conditionLine(obj(c),
+					"Synced"); got != `False ReconcileError connect failed: cannot get provider config: ProviderConfig.kubernetes.m.crossplane.io "default" not found` {
 					t.Errorf("Synced: got %s", got)
 				}
 				must(t, c.Delete(kindObject(), simulator.Namespace, "k9", ""))

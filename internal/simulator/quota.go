@@ -17,7 +17,9 @@ func kindLimitRange() schema.GroupVersionKind { return store.Kind("v1", "LimitRa
 
 // admitPod by the LimitRanges and quotas of its namespace. LimitRanges also set its missing requests and limits.
 func (c *Cluster) admitPod(r *store.Request) error {
-	rules := admission.Rules{Limits: typed[corev1.LimitRange](c, kindLimitRange(), r.Key.Namespace), Quotas: typed[corev1.ResourceQuota](c, kindQuota(), r.Key.Namespace)}
+	rules := admission.Rules{
+		Limits: typed[corev1.LimitRange](c, kindLimitRange(), r.Key.Namespace), Quotas: typed[corev1.ResourceQuota](c, kindQuota(), r.Key.Namespace),
+	}
 	if len(rules.Limits) == 0 && len(rules.Quotas) == 0 {
 		return nil
 	}

@@ -29,7 +29,8 @@ func (c scheduler) schedule(key store.Key) {
 	pod := c.draftOf(live, ActorScheduler, managerScheduler)
 	node := c.freeNode()
 	if problem := c.unschedulable(live, node); problem != "" {
-		setCondition(pod.object, c.Now(), condition{kind: "PodScheduled", status: statusFalse, reason: "Unschedulable", message: "0/1 nodes are available: " + problem})
+		setCondition(pod.object, c.Now(),
+			condition{kind: "PodScheduled", status: statusFalse, reason: "Unschedulable", message: "0/1 nodes are available: " + problem})
 		_ = pod.updateStatus() // A change of the Pod schedules it again.
 		return
 	}
@@ -112,7 +113,8 @@ func (c scheduler) bind(key store.Key) {
 	size := untyped.Text(live, "spec", "resources", "requests", "storage")
 	class := c.Get(kindStorageClass(), "", untyped.Text(live, "spec", "storageClassName"))
 	waits := untyped.Text(class, "volumeBindingMode") == "WaitForFirstConsumer" && live.GetAnnotations()[annotationNode] == ""
-	if bound := untyped.Text(live, "status", "phase") == phaseBound; bound && untyped.Text(live, "status", "capacity", "storage") == size || !bound && (class == nil || waits) {
+	if bound := untyped.Text(live, "status", "phase") == phaseBound; bound && untyped.Text(live, "status", "capacity", "storage") == size ||
+		!bound && (class == nil || waits) {
 		return
 	}
 	if spec := untyped.At[map[string]any](pvc.object, "spec"); spec["volumeName"] == nil {
@@ -121,6 +123,8 @@ func (c scheduler) bind(key store.Key) {
 			return // Its change wakes the binder again.
 		}
 	}
-	pvc.object.Object["status"] = map[string]any{"phase": phaseBound, "accessModes": untyped.At[any](live, "spec", "accessModes"), "capacity": map[string]any{"storage": size}}
+	pvc.object.Object["status"] = map[string]any{
+		"phase": phaseBound, "accessModes": untyped.At[any](live, "spec", "accessModes"), "capacity": map[string]any{"storage": size},
+	}
 	_ = pvc.updateStatus()
 }

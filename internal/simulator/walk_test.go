@@ -63,7 +63,8 @@ func (w *walk) disturb(t *rapid.T) {
 	case 3:
 		_ = c.ForceDeletePod(simulator.Namespace, "demo-1")
 	case 4:
-		_ = c.Delete(kindServer(), simulator.Namespace, "demo", rapid.SampledFrom([]metav1.DeletionPropagation{"Background", "Foreground", "Orphan"}).Draw(t, "cascade"))
+		_ = c.Delete(kindServer(), simulator.Namespace, "demo",
+			rapid.SampledFrom([]metav1.DeletionPropagation{"Background", "Foreground", "Orphan"}).Draw(t, "cascade"))
 	case 5:
 		_ = c.Delete(kindPVC(), simulator.Namespace, "demo-1", "")
 	case 6:
@@ -73,7 +74,10 @@ func (w *walk) disturb(t *rapid.T) {
 	case 8:
 		c.ThawCaches()
 	case 9:
-		c.Refuse(&faults.Refusal{Kind: rapid.SampledFrom([]string{"Pod", "Object", "ConfigMap"}).Draw(t, "kind"), Code: rapid.SampledFrom([]int{403, 409, 422}).Draw(t, "code"), Message: "no", Times: 2})
+		c.Refuse(&faults.Refusal{
+			Kind: rapid.SampledFrom([]string{"Pod", "Object", "ConfigMap"}).Draw(t, "kind"),
+			Code: rapid.SampledFrom([]int{403, 409, 422}).Draw(t, "code"), Message: "no", Times: 2,
+		})
 	case 10:
 		c.SetProviderDown(rapid.Bool().Draw(t, "down"))
 	case 11:
@@ -107,7 +111,9 @@ func TestRandomWalk(tb *testing.T) {
 	rapid.Check(tb, func(t *rapid.T) {
 		w := &walk{}
 		f := &fake{change: replaceEnded}
-		c := newCluster(tb, simulator.Config{Seed: rapid.Uint64().Draw(t, "seed"), Composites: []simulator.Composite{{Kind: kindServer(), Function: f}}, Changed: w.changed})
+		c := newCluster(tb, simulator.Config{
+			Seed: rapid.Uint64().Draw(t, "seed"), Composites: []simulator.Composite{{Kind: kindServer(), Function: f}}, Changed: w.changed,
+		})
 		w.cluster = c
 		for range rapid.IntRange(1, 40).Draw(t, "disturbances") {
 			w.disturb(t)
@@ -139,7 +145,8 @@ func TestRandomWalk(tb *testing.T) {
 			}
 		}
 		pod := podIn(c)
-		if got := conditionLine(xrOf(c), "Synced") + ", " + imageOf(pod) + ", " + state(c); got != "True ReconcileSuccess, "+newer+", Running  " && untyped.Text(pod, "status", "phase") != "Running" {
+		if got := conditionLine(xrOf(c), "Synced") + ", " + imageOf(pod) + ", " + state(c); got != "True ReconcileSuccess, "+newer+", Running  " &&
+			untyped.Text(pod, "status", "phase") != "Running" {
 			t.Errorf("after the disturbances: %s", got)
 		}
 		if n := runningServers(c, pod); n != 1 {

@@ -28,22 +28,26 @@ func TestLimitedEntry(t *testing.T) {
 		readOnly bool
 		problem  string
 	}{
-		"Tenant":         {value: "{token: t, tenant: acme}", scope: acme},
-		"Database":       {value: "token: t\ntenant: acme\ndatabase: shop\n", scope: shop},
-		"JSON":           {value: `{"token": "t", "tenant": "acme", "readOnly": true}`, scope: acme, readOnly: true},
-		"Writer":         {value: "{token: t, tenant: acme, readOnly: false}", scope: acme},
-		"reader.prefix":  {value: "{token: t, tenant: acme, readOnly: false}", scope: acme, readOnly: true},
-		"NumberIsText":   {value: "{token: t, tenant: 007}", scope: Scope{Tenant: "007"}},
-		"Empty":          {problem: noMapping},
-		"OnlyToken":      {value: "t", problem: noMapping},
-		"TwoDocuments":   {value: "{token: t, tenant: acme}\n---\n{database: shop}", problem: noMapping},
-		"RepeatedField":  {value: "{token: t, tenant: acme, tenant: other}", problem: noMapping},
-		"ListOfNames":    {value: "{token: t, tenant: acme, database: [shop]}", problem: noMapping},
-		"MistypedField":  {value: "{token: t, tenant: acme, readonly: true}", problem: "the value has an unknown field: use only token, tenant, database and readOnly"},
-		"NoToken":        {value: "{tenant: acme}", problem: noToken},
-		"SpaceInToken":   {value: "{token: a b, tenant: acme}", problem: noToken},
-		"Variable":       {value: "token: ${TOKEN}\ntenant: acme", problem: ProblemVariable},
-		"Wildcard":       {value: "{token: t, tenant: acme, database: '*'}", problem: "the field database takes no wildcard: without a database, a token opens the whole tenant"},
+		"Tenant":        {value: "{token: t, tenant: acme}", scope: acme},
+		"Database":      {value: "token: t\ntenant: acme\ndatabase: shop\n", scope: shop},
+		"JSON":          {value: `{"token": "t", "tenant": "acme", "readOnly": true}`, scope: acme, readOnly: true},
+		"Writer":        {value: "{token: t, tenant: acme, readOnly: false}", scope: acme},
+		"reader.prefix": {value: "{token: t, tenant: acme, readOnly: false}", scope: acme, readOnly: true},
+		"NumberIsText":  {value: "{token: t, tenant: 007}", scope: Scope{Tenant: "007"}},
+		"Empty":         {problem: noMapping},
+		"OnlyToken":     {value: "t", problem: noMapping},
+		"TwoDocuments":  {value: "{token: t, tenant: acme}\n---\n{database: shop}", problem: noMapping},
+		"RepeatedField": {value: "{token: t, tenant: acme, tenant: other}", problem: noMapping},
+		"ListOfNames":   {value: "{token: t, tenant: acme, database: [shop]}", problem: noMapping},
+		"MistypedField": {
+			value: "{token: t, tenant: acme, readonly: true}", problem: "the value has an unknown field: use only token, tenant, database and readOnly",
+		},
+		"NoToken":      {value: "{tenant: acme}", problem: noToken},
+		"SpaceInToken": {value: "{token: a b, tenant: acme}", problem: noToken},
+		"Variable":     {value: "token: ${TOKEN}\ntenant: acme", problem: ProblemVariable},
+		"Wildcard": {
+			value: "{token: t, tenant: acme, database: '*'}", problem: "the field database takes no wildcard: without a database, a token opens the whole tenant",
+		},
 		"NoTenant":       {value: "{token: t}", problem: "the field tenant is empty"},
 		"EmptyDatabase":  {value: "{token: t, tenant: acme, database: ''}", problem: "the field database is empty"},
 		"NullDatabase":   {value: "token: t\ntenant: acme\ndatabase:\n", problem: "the field database is empty"},
@@ -107,7 +111,9 @@ func TestSecondEntryNeverWidensToken(t *testing.T) {
 
 // FuzzLimitedEntry checks that no value opens the whole server, that no problem quotes the value, and that Value writes what was read.
 func FuzzLimitedEntry(f *testing.F) {
-	for _, value := range []string{"{token: s3cret, tenant: acme}", "token: s3cret\ntenant: a\ndatabase: b\nreadOnly: true", "s3cret: x", "*s3cret", "<<: {token: a, tenant: b}", "~"} {
+	for _, value := range []string{
+		"{token: s3cret, tenant: acme}", "token: s3cret\ntenant: a\ndatabase: b\nreadOnly: true", "s3cret: x", "*s3cret", "<<: {token: a, tenant: b}", "~",
+	} {
 		f.Add(value)
 	}
 	f.Fuzz(func(t *testing.T, value string) {

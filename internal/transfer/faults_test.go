@@ -167,7 +167,8 @@ func TestLastPassAfterWritersIsExact(t *testing.T) {
 		for ; !stop.Load() && len(untouched) > 1500; untouched = untouched[20:] {
 			added := g.Records(5, 4)
 			added[untouched[0]] = g.Record(4)
-			if err := errors.Join(dataset.Delete(t.Context(), from.client, docs, untouched[:20]...), dataset.Write(t.Context(), from.client, docs, "add", added)); err != nil {
+			if err := errors.Join(dataset.Delete(t.Context(), from.client, docs, untouched[:20]...),
+				dataset.Write(t.Context(), from.client, docs, "add", added)); err != nil {
 				t.Error(err)
 			}
 			maps.DeleteFunc(records, func(id string, _ dataset.Record) bool { return slices.Contains(untouched[:20], id) })

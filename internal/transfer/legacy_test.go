@@ -57,7 +57,9 @@ func TestRealDistanceIsKept(t *testing.T) {
 	skip.Below(t, level.All)
 	from := legacy(t)
 	_, folder := save(t, from.api())
-	for name, version := range map[string]string{"Copy": chroma, "Restore": chroma, "CopyToOld": oldChroma, "CopyToFirstSchemas": firstSchemas, "CopyToVecturaDB": vecturaDB} {
+	for name, version := range map[string]string{
+		"Copy": chroma, "Restore": chroma, "CopyToOld": oldChroma, "CopyToFirstSchemas": firstSchemas, "CopyToVecturaDB": vecturaDB,
+	} {
 		t.Run(name, func(t *testing.T) {
 			to := start(t, version, nil)
 			for range 2 {

@@ -117,7 +117,9 @@ func TestOptionsDecideWhatIsLost(t *testing.T) {
 			to.wantData(collection(theirs, old))
 			report, err := plan.Apply(t.Context())
 			must(t, err)
-			wantCounts(t, report, transfer.Counts{Records: 400, Missing: 50, Different: 300, Surplus: 7, Written: tc.written, Deleted: tc.deleted, Equal: 50, Kept: 350 - tc.written})
+			wantCounts(t, report, transfer.Counts{
+				Records: 400, Missing: 50, Different: 300, Surplus: 7, Written: tc.written, Deleted: tc.deleted, Equal: 50, Kept: 350 - tc.written,
+			})
 			to.wantData(tc.want)
 		})
 	}
@@ -152,7 +154,9 @@ func TestSelectionAndNames(t *testing.T) {
 		// want is nil if the selection is refused.
 		want dataset.Data
 	}{
-		"DefaultTenant": {transfer.Options{}, dataset.Data{dataset.Default("plain"): data[dataset.Default("plain")], dataset.Default("empty"): data[dataset.Default("empty")]}},
+		"DefaultTenant": {
+			transfer.Options{}, dataset.Data{dataset.Default("plain"): data[dataset.Default("plain")], dataset.Default("empty"): data[dataset.Default("empty")]},
+		},
 		"Renamed": {
 			transfer.Options{
 				Selection: transfer.Selection{Tenants: names{"acme"}, Collections: names{"plain"}},
@@ -182,7 +186,9 @@ func TestSelectionAndNames(t *testing.T) {
 func TestRefusalComesBeforeFirstWrite(t *testing.T) {
 	skip.Below(t, level.Merge)
 	one := func(space string, dimension int) dataset.Data {
-		return dataset.Data{dataset.Default("plain"): {Space: space, EmbeddingFunction: "default", Records: map[string]dataset.Record{"a": {Vector: make([]float32, dimension)}}}}
+		return dataset.Data{
+			dataset.Default("plain"): {Space: space, EmbeddingFunction: "default", Records: map[string]dataset.Record{"a": {Vector: make([]float32, dimension)}}},
+		}
 	}
 	for name, tc := range map[string]struct {
 		from, to string

@@ -105,22 +105,28 @@ func TestJudge(t *testing.T) {
 		starts []start
 		want   string
 	}{
-		"Upgrade":                           {[]start{{wanted: newer}, {wanted: next, known: newer}}, next},
-		"DowngradeOfUnknownData":            {[]start{{wanted: next}, {wanted: newer, unknown: true, refused: true}}, next},
-		"PermittedDowngradeOfUnknownData":   {[]start{{wanted: next}, {wanted: newer, unknown: true, annotations: allowDowngrade}}, next},
-		"RestoredCloneStartsItsOwnVersion":  {[]start{{wanted: next}, {wanted: next, unknown: true}}, next},
-		"UnknownDataWithoutRecord":          {[]start{{wanted: next, unknown: true, refused: true}}, ""},
-		"IncompleteRecordOfTheFunction":     {[]start{{wanted: next, known: next, unknown: true, refused: true}}, ""},
-		"FunctionHasAnOlderRecord":          {[]start{{wanted: next}, {wanted: old, known: old, refused: true}}, next},
-		"FunctionHasJudgedAKnownVersion":    {[]start{{wanted: next}, {wanted: newer, known: next}}, next},
-		"LastVersionStartsAgain":            {[]start{{wanted: next}, {wanted: newer, known: next}, {wanted: newer, unknown: true}}, next},
-		"UnstartedVersionDoesNotCount":      {[]start{{wanted: newer}, {wanted: next, known: newer, unstarted: true}, {wanted: newer, known: next}}, newer},
-		"UnstartedVersionNeverCountsLater":  {[]start{{wanted: newer}, {wanted: next, known: newer, unstarted: true}, {wanted: newer, known: next, unstarted: true}, {wanted: newer, known: next}}, newer},
-		"VersionOfARunningPodWasChanged":    {[]start{{wanted: newer}, {wanted: newer, known: next}, {wanted: newer, unknown: true}}, next},
-		"UntestedUpgradeOfUnknownData":      {[]start{{wanted: vectura}, {wanted: untested, unknown: true, refused: true}}, vectura},
-		"PermittedUntestedUpgrade":          {[]start{{wanted: vectura}, {wanted: untested, unknown: true, annotations: allowUntested}, {wanted: untested, unknown: true}}, untested},
-		"OtherProduct":                      {[]start{{wanted: next}, {wanted: vectura, known: next}}, next + " " + vectura},
-		"OtherProductThatTheFunctionForgot": {[]start{{wanted: next}, {wanted: vectura, known: next}, {wanted: next, known: next, refused: true}}, next + " " + vectura},
+		"Upgrade":                          {[]start{{wanted: newer}, {wanted: next, known: newer}}, next},
+		"DowngradeOfUnknownData":           {[]start{{wanted: next}, {wanted: newer, unknown: true, refused: true}}, next},
+		"PermittedDowngradeOfUnknownData":  {[]start{{wanted: next}, {wanted: newer, unknown: true, annotations: allowDowngrade}}, next},
+		"RestoredCloneStartsItsOwnVersion": {[]start{{wanted: next}, {wanted: next, unknown: true}}, next},
+		"UnknownDataWithoutRecord":         {[]start{{wanted: next, unknown: true, refused: true}}, ""},
+		"IncompleteRecordOfTheFunction":    {[]start{{wanted: next, known: next, unknown: true, refused: true}}, ""},
+		"FunctionHasAnOlderRecord":         {[]start{{wanted: next}, {wanted: old, known: old, refused: true}}, next},
+		"FunctionHasJudgedAKnownVersion":   {[]start{{wanted: next}, {wanted: newer, known: next}}, next},
+		"LastVersionStartsAgain":           {[]start{{wanted: next}, {wanted: newer, known: next}, {wanted: newer, unknown: true}}, next},
+		"UnstartedVersionDoesNotCount":     {[]start{{wanted: newer}, {wanted: next, known: newer, unstarted: true}, {wanted: newer, known: next}}, newer},
+		"UnstartedVersionNeverCountsLater": {
+			[]start{{wanted: newer}, {wanted: next, known: newer, unstarted: true}, {wanted: newer, known: next, unstarted: true}, {wanted: newer, known: next}}, newer,
+		},
+		"VersionOfARunningPodWasChanged": {[]start{{wanted: newer}, {wanted: newer, known: next}, {wanted: newer, unknown: true}}, next},
+		"UntestedUpgradeOfUnknownData":   {[]start{{wanted: vectura}, {wanted: untested, unknown: true, refused: true}}, vectura},
+		"PermittedUntestedUpgrade": {
+			[]start{{wanted: vectura}, {wanted: untested, unknown: true, annotations: allowUntested}, {wanted: untested, unknown: true}}, untested,
+		},
+		"OtherProduct": {[]start{{wanted: next}, {wanted: vectura, known: next}}, next + " " + vectura},
+		"OtherProductThatTheFunctionForgot": {
+			[]start{{wanted: next}, {wanted: vectura, known: next}, {wanted: next, known: next, refused: true}}, next + " " + vectura,
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

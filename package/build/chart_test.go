@@ -79,7 +79,8 @@ func template(t *testing.T, values string, flags ...string) (map[string]*unstruc
 	if err := r.buildChart(); err != nil {
 		t.Fatal(err)
 	}
-	text, err := helm(t, values, append([]string{"template", "chroma", r.chartArchive(), "--namespace", "release", "--include-crds", "--values", "-"}, flags...)...)
+	text, err := helm(t, values,
+		append([]string{"template", "chroma", r.chartArchive(), "--namespace", "release", "--include-crds", "--values", "-"}, flags...)...)
 	if err != nil {
 		return nil, err
 	}

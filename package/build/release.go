@@ -93,7 +93,9 @@ func (r Release) Push(ctx context.Context) error {
 // pack a folder as a package.
 func (r Release) pack(ctx context.Context, folder, path string, flags ...string) error {
 	// No examples: this project's are not there to be read by machines.
-	args := append([]string{"xpkg", "build", "--package-root=" + folder, "--examples-root=" + filepath.Join(folder, "examples"), "--package-file=" + path}, flags...)
+	args := append([]string{
+		"xpkg", "build", "--package-root=" + folder, "--examples-root=" + filepath.Join(folder, "examples"), "--package-file=" + path,
+	}, flags...)
 
 	return r.crossplane(ctx, args...)
 }

@@ -35,7 +35,8 @@ func TestBuildAndPush(t *testing.T) {
 	}
 
 	second := first
-	second.Root, second.Output = copyOf(t, root, "go.mod", "go.sum", "LICENSE", "NOTICE", metaFile, "agent", "apis", "examples", "function", "package", "internal"), t.TempDir()
+	second.Root, second.Output = copyOf(t, root, "go.mod", "go.sum", "LICENSE", "NOTICE", metaFile, "agent",
+		"apis", "examples", "function", "package", "internal"), t.TempDir()
 
 	if err := second.Build(t.Context()); err != nil {
 		t.Fatal(err)

@@ -74,7 +74,8 @@ func (p policy) refusal(t *testing.T, of *unstructured.Unstructured, by string, 
 	t.Helper()
 	kind := chroma.GroupVersionKind()
 	resource := kind.GroupVersion().WithResource("chromas")
-	attributes := admission.NewAttributesRecord(nil, of, kind, of.GetNamespace(), of.GetName(), resource, "", admission.Delete, &metav1.DeleteOptions{}, false, &user.DefaultInfo{Name: by})
+	attributes := admission.NewAttributesRecord(nil, of, kind, of.GetNamespace(), of.GetName(), resource, "",
+		admission.Delete, &metav1.DeleteOptions{}, false, &user.DefaultInfo{Name: by})
 	versioned := &admission.VersionedAttributes{Attributes: attributes, VersionedOldObject: admission.NewLazyObject(of), VersionedKind: kind}
 	matched := p.matcher.Match(t.Context(), versioned, nil, nil)
 	if matched.Error != nil {
@@ -85,7 +86,8 @@ func (p policy) refusal(t *testing.T, of *unstructured.Unstructured, by string, 
 	}
 	request := cel.CreateAdmissionRequest(attributes, metav1.GroupVersionResource(resource), metav1.GroupVersionKind(kind))
 	evaluated := func(of cel.ConditionEvaluator) []cel.EvaluationResult {
-		results, _, err := of.ForInput(t.Context(), versioned, request, cel.OptionalVariableBindings{}, cel.CreateNamespaceObject(namespace), celconfig.RuntimeCELCostBudget)
+		results, _, err := of.ForInput(t.Context(), versioned, request, cel.OptionalVariableBindings{},
+			cel.CreateNamespaceObject(namespace), celconfig.RuntimeCELCostBudget)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -119,15 +121,17 @@ func TestPolicyKeepsPVCOfRetainedChroma(t *testing.T) {
 		namespace        *corev1.Namespace
 		refused          bool
 	}{
-		"SwitchedToRetain":   {"The PVC would still go: the switch has not been carried out.", chroma.PVCRetain, chroma.PVCDelete, person, stays, true},
-		"DefaultIsRetain":    {"A spec that says nothing says Retain.", "", chroma.PVCDelete, person, stays, true},
-		"Retain":             {"The PVC stays.", chroma.PVCRetain, chroma.PVCRetain, person, stays, false},
-		"Delete":             {"The PVC goes as the spec says.", chroma.PVCDelete, chroma.PVCDelete, person, stays, false},
-		"SwitchedToDelete":   {"The PVC would stay, which loses nothing.", chroma.PVCDelete, chroma.PVCRetain, person, stays, false},
-		"NothingWasMade":     {"Without a status there is no PVC yet.", chroma.PVCRetain, "", person, stays, false},
-		"TheNamespaceGoes":   {"The PVC goes with the Namespace, which one Chroma must not hold for ever.", chroma.PVCRetain, chroma.PVCDelete, person, goes, false},
-		"Crossplane":         {"It finishes a deletion that was let through.", chroma.PVCRetain, chroma.PVCDelete, crossplane, stays, false},
-		"AnotherOfTheirName": {"An account of the same name elsewhere is not Crossplane.", chroma.PVCRetain, chroma.PVCDelete, "system:serviceaccount:vectors:crossplane", stays, true},
+		"SwitchedToRetain": {"The PVC would still go: the switch has not been carried out.", chroma.PVCRetain, chroma.PVCDelete, person, stays, true},
+		"DefaultIsRetain":  {"A spec that says nothing says Retain.", "", chroma.PVCDelete, person, stays, true},
+		"Retain":           {"The PVC stays.", chroma.PVCRetain, chroma.PVCRetain, person, stays, false},
+		"Delete":           {"The PVC goes as the spec says.", chroma.PVCDelete, chroma.PVCDelete, person, stays, false},
+		"SwitchedToDelete": {"The PVC would stay, which loses nothing.", chroma.PVCDelete, chroma.PVCRetain, person, stays, false},
+		"NothingWasMade":   {"Without a status there is no PVC yet.", chroma.PVCRetain, "", person, stays, false},
+		"TheNamespaceGoes": {"The PVC goes with the Namespace, which one Chroma must not hold for ever.", chroma.PVCRetain, chroma.PVCDelete, person, goes, false},
+		"Crossplane":       {"It finishes a deletion that was let through.", chroma.PVCRetain, chroma.PVCDelete, crossplane, stays, false},
+		"AnotherOfTheirName": {
+			"An account of the same name elsewhere is not Crossplane.", chroma.PVCRetain, chroma.PVCDelete, "system:serviceaccount:vectors:crossplane", stays, true,
+		},
 	}
 	guard := compiled(t)
 	for name, tc := range cases {

@@ -144,7 +144,8 @@ func validateSettings(parsed settings.Settings) error {
 			return errors.New("images.default is no image: write an address like registry.example.com/chroma:1.5.9")
 		}
 		if _, refused := image.Resolve(images.Default, "", images.Allowed); !refused.None() {
-			return fmt.Errorf("the function would refuse images.default (%s): give it an exact version, and list its repository in images.allowed and images.products", refused.Reason)
+			return fmt.Errorf("the function would refuse images.default (%s): give it an exact version, and list its repository in images.allowed and images.products",
+				refused.Reason)
 		}
 	}
 	return nil

@@ -42,8 +42,10 @@ func TestWait(t *testing.T) {
 		"Broken":    {reason: "A connection that breaks once is looked at again.", looks: []error{broken, nil}, want: "trying again: the connection broke"},
 		"Busy":      {reason: "So is a server that is busy.", looks: []error{busy, nil}, want: "trying again: Too many requests: later"},
 		"Forbidden": {reason: "A missing right does not come by waiting.", looks: []error{forbidden}, code: exit.Error, want: "forbidden"},
-		"Refused":   {reason: "What the look itself refuses is the end.", looks: []error{exit.Errorf(exit.Unhealthy, "it is gone")}, code: exit.Unhealthy, want: "it is gone"},
-		"InVain":    {reason: "What never holds is given up.", looks: []error{broken}, code: exit.TimedOut, want: "timed out waiting for it"},
+		"Refused": {
+			reason: "What the look itself refuses is the end.", looks: []error{exit.Errorf(exit.Unhealthy, "it is gone")}, code: exit.Unhealthy, want: "it is gone",
+		},
+		"InVain": {reason: "What never holds is given up.", looks: []error{broken}, code: exit.TimedOut, want: "timed out waiting for it"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -45,7 +45,8 @@ func Hibernate(o *Options, stop bool) func(context.Context, *live.View) (Action,
 // keepsRunning ends the wait for a stop that will not come. For example, the function keeps a Pod that alone keeps its PVC.
 func keepsRunning(v *live.View) error {
 	if asleep, _, _ := unstructured.NestedBool(v.Object.Object, "spec", "hibernate"); !asleep {
-		return exit.Errorf(exit.Refused, "spec.hibernate of %s is false again, so the server does not stop. If Git has this Chroma, set the field there", Name(v.Object))
+		return exit.Errorf(exit.Refused, "spec.hibernate of %s is false again, so the server does not stop. If Git has this Chroma, set the field there",
+			Name(v.Object))
 	}
 	stopping := []finding.Reason{finding.Observing, finding.PodTerminating, finding.Hibernated}
 	if status.Behind(v) || slices.Contains(stopping, finding.Reason(live.ConditionOf(v.Object, string(finding.ServerReady)).Reason)) {

@@ -33,7 +33,8 @@ func Restart(ctx context.Context, o *Options, v *live.View) (Action, error) {
 	case v.PVCError != nil:
 		return Action{}, fmt.Errorf("cannot tell whether the data would be kept, so nothing was deleted: %w", v.PVCError)
 	case v.PVC != nil && v.PVC.GetDeletionTimestamp() != nil:
-		return refuse(exit.Refused, "PVC %s is being deleted, and its data would be lost with the Pod. To see how to copy the data first: kubectl chroma status %s", v.PVC.GetName(), Arguments(v.Object))
+		return refuse(exit.Refused, "PVC %s is being deleted, and its data would be lost with the Pod. To see how to copy the data first: kubectl chroma status %s",
+			v.PVC.GetName(), Arguments(v.Object))
 	}
 	for _, needed := range []struct {
 		kind                   schema.GroupVersionKind
@@ -53,7 +54,8 @@ func Restart(ctx context.Context, o *Options, v *live.View) (Action, error) {
 			return Action{}, fmt.Errorf("cannot tell whether the next Pod would be created, so nothing was deleted: %w", err)
 		}
 		if found == nil {
-			return refuse(exit.Refused, "%s %s does not exist, so the API server would refuse the next Pod. Create it, or correct spec.%s", needed.kind.Kind, needed.name, needed.field)
+			return refuse(exit.Refused, "%s %s does not exist, so the API server would refuse the next Pod. Create it, or correct spec.%s",
+				needed.kind.Kind, needed.name, needed.field)
 		}
 	}
 	answer, err := v.WithoutPod().Ask(ctx, o.Cluster, nil)
@@ -61,7 +63,8 @@ func Restart(ctx context.Context, o *Options, v *live.View) (Action, error) {
 		return Action{}, err
 	}
 	if !slices.Contains(answer.Desired, chroma.RolePod) && !triesImageAgain(v, answer) {
-		return refuse(exit.Refused, "the function would not start the server of %s again, so nothing was deleted: %s", name, answer.Condition(string(finding.ServerReady)).Message)
+		return refuse(exit.Refused, "the function would not start the server of %s again, so nothing was deleted: %s",
+			name, answer.Condition(string(finding.ServerReady)).Message)
 	}
 	return Action{
 		UID: v.Pod.GetUID(), Chroma: v.Object, Explanation: v.ClientsDuring(0).Message,

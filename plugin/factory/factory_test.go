@@ -14,7 +14,8 @@ import (
 func TestMissingKubeconfigIsReported(t *testing.T) {
 	t.Setenv("KUBECONFIG", filepath.Join(t.TempDir(), "none"))
 	t.Setenv("KUBERNETES_SERVICE_HOST", "")
-	if _, err := (Factory{Connection: NewConnection(&pflag.FlagSet{})}).Client(); exit.CodeOf(err) != exit.Usage || !strings.Contains(err.Error(), "--kubeconfig") {
+	if _, err := (Factory{Connection: NewConnection(&pflag.FlagSet{})}).Client(); exit.CodeOf(err) != exit.Usage ||
+		!strings.Contains(err.Error(), "--kubeconfig") {
 		t.Errorf("want a word on --kubeconfig, got %v", err)
 	}
 	flags := &pflag.FlagSet{}

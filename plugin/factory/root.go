@@ -73,7 +73,8 @@ The plugin uses the code of the composition function, so both decide the same if
 	flags.VisitAll(func(flag *pflag.Flag) {
 		flag.Hidden = !slices.Contains([]string{"namespace", "context", "kubeconfig", "request-timeout"}, flag.Name)
 	})
-	OneOf(flags, &color, "color", "", "color the output: `auto|always|never`; auto means on a terminal, unless NO_COLOR is set", terminal.Auto, terminal.Always, terminal.Never)
+	OneOf(flags, &color, "color", "", "color the output: `auto|always|never`; auto means on a terminal, unless NO_COLOR is set",
+		terminal.Auto, terminal.Always, terminal.Never)
 
 	return root, Factory{Streams: streams, Connection: connection, Color: &color, Getenv: getenv, Now: now}
 }

@@ -48,7 +48,8 @@ func FindAgent(ctx context.Context, client *cluster.Client, image string, beside
 		}
 	}
 	if agent.Image == "" {
-		return workload.Agent{}, errors.Join(unread, errors.New("cannot find the image of the agent for the Job. It is the image of the function: name it with --agent-image"))
+		return workload.Agent{}, errors.Join(unread,
+			errors.New("cannot find the image of the agent for the Job. It is the image of the function: name it with --agent-image"))
 	}
 	return agent, nil
 }

@@ -15,7 +15,8 @@ import (
 
 var (
 	// amountField matches the fields with an amount, also in the overlay of a Vald.
-	amountField = regexp.MustCompile(`^(.*\.resources\.(?:requests|limits)|.*\.machineResource|spec\.storage|.*\.persistentVolume)\.(cpu|memory|ephemeral-storage|size)$`)
+	amountField = regexp.MustCompile(
+		`^(.*\.resources\.(?:requests|limits)|.*\.machineResource|spec\.storage|.*\.persistentVolume)\.(cpu|memory|ephemeral-storage|size)$`)
 	// amountText leaves out long exponents, which take minutes to parse.
 	amountText = regexp.MustCompile(`^\+?([0-9.]{1,30})([a-zA-Z]{0,2}|[eE][-+]?[0-9]{1,2})$`)
 )

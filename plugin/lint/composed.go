@@ -67,7 +67,9 @@ func smallGateway(of subject) []manifest.Problem {
 // oversizedAnnotations of a Pod or the PVC.
 func oversizedAnnotations(object manifest.Object) field.ErrorList {
 	var errs field.ErrorList
-	for _, path := range [][]string{{"podMetadata"}, {"storage", "metadata"}, {"backup", "podMetadata"}, {"gateway", "podMetadata"}, {"storage", "source", "backup", "podMetadata"}} {
+	for _, path := range [][]string{
+		{"podMetadata"}, {"storage", "metadata"}, {"backup", "podMetadata"}, {"gateway", "podMetadata"}, {"storage", "source", "backup", "podMetadata"},
+	} {
 		metadata := as[chroma.Metadata](untyped.At[map[string]any](object.Unstructured, append([]string{"spec"}, path...)...))
 		if apivalidation.ValidateAnnotationsSize(metadata.Annotations) != nil {
 			errs = append(errs, field.TooLong(field.NewPath("spec", path...).Child("annotations"), "", apivalidation.TotalAnnotationSizeLimitB))

@@ -187,7 +187,9 @@ func (a *area) startPod(object manifest.Object) finding.Finding {
 	}
 	pod := a.rules.WithDefaults(corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{server}, PriorityClassName: spec.PriorityClassName}})
 	if refusal := a.rules.Judge(corev1.PodTemplateSpec{Spec: pod.Spec}, nil); refusal.Message != "" {
-		return finding.Finding{Reason: finding.PodRefused, Detail: fmt.Sprintf("%s %s: %s. Change it, or spec.resources.", refusal.Kind, refusal.Name, refusal.Message)}
+		return finding.Finding{
+			Reason: finding.PodRefused, Detail: fmt.Sprintf("%s %s: %s. Change it, or spec.resources.", refusal.Kind, refusal.Name, refusal.Message),
+		}
 	}
 	for i, of := range a.rules.Quotas {
 		a.rules.Quotas[i].Status.Used = quota.Add(of.Status.Used, admission.Used(of, []corev1.Pod{pod}))
@@ -222,7 +224,8 @@ func storageAboveQuota(checked subject) []manifest.Problem {
 		for _, name := range slices.Sorted(maps.Keys(requested)) {
 			if limit, limited := hard[name]; limited && limit.Cmp(total[name]) < 0 {
 				return []manifest.Problem{{Field: "spec.storage", Warning: true, Message: fmt.Sprintf(
-					"ResourceQuota %s would refuse the PVC: it limits %s to %s, and the Chromas need %s. Raise the quota, or request less.", of.GetName(), name, &limit, new(total[name]))}}
+					"ResourceQuota %s would refuse the PVC: it limits %s to %s, and the Chromas need %s. Raise the quota, or request less.",
+					of.GetName(), name, &limit, new(total[name]))}}
 			}
 		}
 	}

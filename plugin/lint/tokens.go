@@ -55,7 +55,9 @@ func ineffectiveTokens(of subject) []manifest.Problem {
 	case notForTokens:
 		return nil
 	case withoutAccess:
-		return []manifest.Problem{{Message: "these tokens limit nobody: the Chroma has no spec.access, so every client gets in. Set spec.access.tokensSecret", Warning: true}}
+		return []manifest.Problem{
+			{Message: "these tokens limit nobody: the Chroma has no spec.access, so every client gets in. Set spec.access.tokensSecret", Warning: true},
+		}
 	case forWholeServer, forLimitedTokens:
 	}
 	limited := use == forLimitedTokens

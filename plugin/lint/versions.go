@@ -96,7 +96,9 @@ func refusedCommit(before *chroma.Distributed, after *chroma.Chroma) []manifest.
 		return nil
 	}
 	refused := finding.New(finding.Downgrade, finding.Facts{"version": "Chroma " + to, "data": "Chroma " + from})
-	return []manifest.Problem{{Reason: refused.Reason, Field: field, Message: refused.Text() + " " + keepOrAllow(from, allowance) + " " + assuming("Chroma "+from)}}
+	return []manifest.Problem{
+		{Reason: refused.Reason, Field: field, Message: refused.Text() + " " + keepOrAllow(from, allowance) + " " + assuming("Chroma "+from)},
+	}
 }
 
 // keepOrAllow is the fix for a refused version.

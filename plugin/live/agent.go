@@ -110,7 +110,9 @@ func RequestCheck(ctx context.Context, client *cluster.Client, pod *unstructured
 }
 
 // CountWrites in the log of a Pod. With access control, the client needs the header of AuthorizeHistory.
-func CountWrites(ctx context.Context, client *cluster.Client, pod *unstructured.Unstructured, query history.Query, progress func(history.Progress)) ([]report.Activity, error) {
+func CountWrites(
+	ctx context.Context, client *cluster.Client, pod *unstructured.Unstructured, query history.Query, progress func(history.Progress),
+) ([]report.Activity, error) {
 	answer, err := ConnectAgent(ctx, client, pod).Stream(ctx, report.PathHistory+"?"+query.Encode())
 	if err != nil {
 		return nil, err

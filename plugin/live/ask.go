@@ -208,7 +208,8 @@ func answerOf(result reconcile.Result) (*Answer, error) {
 	}
 	slices.Sort(out.Desired)
 	for _, c := range result.Conditions {
-		out.Conditions = append(out.Conditions, v1.Condition{Type: string(c.Type), Status: string(c.Status), Reason: string(c.Reason), Message: c.Message, Finding: c.Finding})
+		out.Conditions = append(out.Conditions,
+			v1.Condition{Type: string(c.Type), Status: string(c.Status), Reason: string(c.Reason), Message: c.Message, Finding: c.Finding})
 	}
 	return out, convert(result.Status, &out.Status)
 }

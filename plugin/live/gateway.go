@@ -75,7 +75,8 @@ func (v *View) ClientsDuring(downtime time.Duration) v1.Clients {
 	case gateway.Ready == 0:
 		return say(v1.ClientsFail, "Requests fail, because no Pod of the gateway is ready.")
 	case downtime > gateway.HoldTimeout():
-		return say(v1.ClientsTimeOut, "Requests wait in the gateway for up to %s, and the restart takes longer, so some fail. To avoid this, raise spec.gateway.holdTimeout first.",
+		return say(v1.ClientsTimeOut,
+			"Requests wait in the gateway for up to %s, and the restart takes longer, so some fail. To avoid this, raise spec.gateway.holdTimeout first.",
 			duration.HumanDuration(gateway.HoldTimeout()))
 	}
 	return say(v1.ClientsWait, "Requests wait in the gateway during the restart, for up to %s.", duration.HumanDuration(gateway.HoldTimeout()))

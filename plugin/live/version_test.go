@@ -18,7 +18,10 @@ func TestOtherVersion(t *testing.T) {
 		"OnlyDigest":  {reason: "A digest alone cannot be compared.", image: "registry.example.org/function-chroma@sha256:abc", plugin: "v0.1.0"},
 		"Port":        {reason: "The port of a registry is no tag.", image: "registry.example.org:5000/function-chroma", plugin: "v0.1.0"},
 		"Development": {reason: "A development version cannot be compared.", image: "registry.example.org/function-chroma:v0.1.0", plugin: "(devel)"},
-		"Pseudo":      {reason: "A version between releases cannot be compared.", image: "registry.example.org/function-chroma:v0.1.0", plugin: "v0.1.1-0.20260101000000-abcdefabcdef"},
+		"Pseudo": {
+			reason: "A version between releases cannot be compared.",
+			image:  "registry.example.org/function-chroma:v0.1.0", plugin: "v0.1.1-0.20260101000000-abcdefabcdef",
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

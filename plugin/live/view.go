@@ -302,7 +302,9 @@ func questionKey(kind schema.GroupVersionKind, namespace, name, labels string) s
 
 // ask for an object by its name, or for objects by their labels, once. Errors are kept too, since the next try could take
 // until the timeout again.
-func (v *View) ask(ctx context.Context, client *cluster.Client, kind schema.GroupVersionKind, namespace, name, labels string) ([]*unstructured.Unstructured, error) {
+func (v *View) ask(
+	ctx context.Context, client *cluster.Client, kind schema.GroupVersionKind, namespace, name, labels string,
+) ([]*unstructured.Unstructured, error) {
 	question := questionKey(kind, namespace, name, labels)
 	v.lock.Lock()
 	answer, asked := v.answers[question]

@@ -71,7 +71,9 @@ func afterDocumentEnds(source string, text []byte) []Note {
 		case bytes.HasPrefix(line, []byte("...")) && (len(words) == 3 || line[3] == ' ' || line[3] == '\t'):
 			end = number
 		case end > 0 && len(words) > 0 && words[0] != '#' && words[0] != '%':
-			out = append(out, Note{Source: source, Line: number, Message: fmt.Sprintf("kubectl ignores the text after the ... in line %d. To start another object, use a line with ---.", end)})
+			out = append(out, Note{
+				Source: source, Line: number, Message: fmt.Sprintf("kubectl ignores the text after the ... in line %d. To start another object, use a line with ---.", end),
+			})
 			end = 0
 		}
 	}
@@ -124,7 +126,8 @@ func flatten(content any, ofList *unstructured.Unstructured, place Object) ([]Ob
 		object.SetKind(strings.TrimSuffix(ofList.GetKind(), "List"))
 	}
 	if object.GetKind() == "" || object.GetAPIVersion() == "" {
-		return nil, refuse("", fmt.Errorf("%s needs apiVersion and kind: set both, or remove the file if it is not for Kubernetes", cmp.Or(object.GetKind(), "the object")))
+		return nil, refuse("",
+			fmt.Errorf("%s needs apiVersion and kind: set both, or remove the file if it is not for Kubernetes", cmp.Or(object.GetKind(), "the object")))
 	}
 	items, isList := fields["items"]
 	if !isList {

@@ -47,7 +47,9 @@ func TestLineOfField(t *testing.T) {
 		"DocumentEnd":  {service + "...\nignored: 1\n---\n" + service, port, []int{11, 25}},
 		"CRLF":         {"\ufeff" + strings.ReplaceAll(two, "\n", "\r\n"), port, []int{13, 29}},
 		"UTF16":        {utf16(unicode.LittleEndian, unicode.UseBOM, strings.ReplaceAll(two, "\n", "\r\n")), port, []int{13, 29}},
-		"Lists":        {"apiVersion: v1\nkind: ServiceList\nitems:\n- {}\n- apiVersion: v1\n  kind: ServiceList\n  items:\n  - a: b\n    spec: {}\n", port, []int{4, 9}},
+		"Lists": {
+			"apiVersion: v1\nkind: ServiceList\nitems:\n- {}\n- apiVersion: v1\n  kind: ServiceList\n  items:\n  - a: b\n    spec: {}\n", port, []int{4, 9},
+		},
 		"JSONStream":   {"\n" + valid + valid, port, []int{7, 13}},
 		"JSONList":     {`{"apiVersion": "v1", "kind": "List", "items": [` + valid + "," + valid + "]}", port, []int{6, 12}},
 		"JSONThenYAML": {valid + "---\n" + service, port, []int{6, 18}},

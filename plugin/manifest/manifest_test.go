@@ -34,12 +34,14 @@ func TestRead(t *testing.T) {
 		want  []string
 		error string
 	}{
-		"Documents":            {file: "---\n" + one + "--- # comment\n---\n" + two + "\n---\n", want: both},
-		"UTF8Mark":             {file: "\ufeff" + two + two, want: []string{"Secret two", "Secret two"}},
-		"PowerShell":           {file: utf16(unicode.LittleEndian, unicode.UseBOM, strings.ReplaceAll(one+"---\n"+two+"\n", "\n", "\r\n")), want: both},
-		"BigEndian":            {file: utf16(unicode.BigEndian, unicode.UseBOM, one+"---\n"+two), want: both},
-		"Latin1Comment":        {file: "# M\xfcller\n" + one, want: both[:1]},
-		"ListInList":           {file: `{"apiVersion": "v1", "kind": "List", "items": [{"apiVersion": "v1", "kind": "List", "items": [` + two + `]}]}`, want: both[1:]},
+		"Documents":     {file: "---\n" + one + "--- # comment\n---\n" + two + "\n---\n", want: both},
+		"UTF8Mark":      {file: "\ufeff" + two + two, want: []string{"Secret two", "Secret two"}},
+		"PowerShell":    {file: utf16(unicode.LittleEndian, unicode.UseBOM, strings.ReplaceAll(one+"---\n"+two+"\n", "\n", "\r\n")), want: both},
+		"BigEndian":     {file: utf16(unicode.BigEndian, unicode.UseBOM, one+"---\n"+two), want: both},
+		"Latin1Comment": {file: "# M\xfcller\n" + one, want: both[:1]},
+		"ListInList": {
+			file: `{"apiVersion": "v1", "kind": "List", "items": [{"apiVersion": "v1", "kind": "List", "items": [` + two + `]}]}`, want: both[1:],
+		},
 		"ListOfOneKind":        {file: "apiVersion: v1\nkind: ConfigMapList\nitems: [{metadata: {name: one}}]", want: both[:1]},
 		"Aliases":              {file: "apiVersion: v1\nkind: ConfigMap\ndata: &a {name: one}\nmetadata: {<<: *a}", want: both[:1]},
 		"DeepestAllowed":       {file: one + "x: " + strings.Repeat("[", maxLevels-1) + strings.Repeat("]", maxLevels-1), want: both[:1]},

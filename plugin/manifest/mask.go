@@ -33,15 +33,17 @@ func MaskValue(value string) string {
 
 var (
 	// quotation is the part of a parser's error that repeats text of the file.
-	quotation = regexp.MustCompile(`(?s)(invalid map key|[uU]nsupported map key|invalid Yaml document separator|cannot decode !!\w+|cannot unmarshal number|anchor)[: ].*`)
-	alias     = regexp.MustCompile(`unknown anchor '(.*)' referenced`)
+	quotation = regexp.MustCompile(
+		`(?s)(invalid map key|[uU]nsupported map key|invalid Yaml document separator|cannot decode !!\w+|cannot unmarshal number|anchor)[: ].*`)
+	alias = regexp.MustCompile(`unknown anchor '(.*)' referenced`)
 )
 
 // withoutValues is the error of a parser without the text of the file, which can be a password in a Secret.
 func withoutValues(text []byte, refusal error) error {
 	if name := alias.FindStringSubmatch(refusal.Error()); name != nil {
 		before, _, _ := bytes.Cut(text, []byte("*"+name[1]))
-		return fmt.Errorf("line %d: YAML reads a value that begins with * as an alias, and its document has no such anchor. Put the value in quotes", 1+bytes.Count(before, []byte("\n")))
+		return fmt.Errorf("line %d: YAML reads a value that begins with * as an alias, and its document has no such anchor. Put the value in quotes",
+			1+bytes.Count(before, []byte("\n")))
 	}
 	return errors.New(quotation.ReplaceAllString(refusal.Error(), "${1} "+mask))
 }

@@ -129,7 +129,9 @@ func (o Object) mistyped() []Problem {
 		case kindDistance <= typos && distance(strings.ToLower(group), ours.Group) <= typos, kindDistance == 0 && version == "":
 			return []Problem{{Field: "apiVersion", Message: fmt.Sprintf("%s has no kind %s. %s", o.GetAPIVersion(), o.GetKind(), use)}}
 		case kindDistance == 0:
-			return []Problem{{Field: "apiVersion", Warning: true, Message: fmt.Sprintf("%s is not the API of this function, so the object is not checked. %s", o.GetAPIVersion(), use)}}
+			return []Problem{
+				{Field: "apiVersion", Warning: true, Message: fmt.Sprintf("%s is not the API of this function, so the object is not checked. %s", o.GetAPIVersion(), use)},
+			}
 		}
 	}
 	return nil

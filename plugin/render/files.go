@@ -192,14 +192,18 @@ func (s *Cluster) read(f *Files, names []string) ([]manifest.Object, error) {
 	}
 	content, err := manifest.ReadContent(f.Stdin, f.recursive, names...)
 	for _, file := range content.Unreadable {
-		s.Findings = append(s.Findings, v1.Finding{Source: file.Source, Line: file.Line, Reason: string(finding.FileUnreadable), Level: v1.LevelError, Message: file.Message})
+		s.Findings = append(s.Findings, v1.Finding{
+			Source: file.Source, Line: file.Line, Reason: string(finding.FileUnreadable), Level: v1.LevelError, Message: file.Message,
+		})
 	}
 	for _, part := range content.Skipped {
 		s.ignore(v1.Finding{Source: part.Source, Line: part.Line, Message: part.Message})
 	}
 	for _, source := range content.Foreign {
 		if source != filepath.Clean(f.input) {
-			s.ignore(v1.Finding{Source: source, Message: "skipped, because it has no apiVersion and no kind. If it is a manifest, set both. kubectl apply refuses this file."})
+			s.ignore(v1.Finding{
+				Source: source, Message: "skipped, because it has no apiVersion and no kind. If it is a manifest, set both. kubectl apply refuses this file.",
+			})
 		}
 	}
 	for _, key := range content.Repeated {
@@ -224,7 +228,8 @@ func (s *Cluster) ignore(part v1.Finding) {
 
 // assumef warns of settings that the files leave open.
 func (s *Cluster) assumef(about manifest.Object, field, format string, args ...any) {
-	s.Findings = append(s.Findings, FindingOf(about, manifest.Problem{Reason: finding.SettingsAssumed, Field: field, Warning: true, Message: fmt.Sprintf(format, args...)}))
+	s.Findings = append(s.Findings,
+		FindingOf(about, manifest.Problem{Reason: finding.SettingsAssumed, Field: field, Warning: true, Message: fmt.Sprintf(format, args...)}))
 }
 
 // FindingOf a problem, with its line. Without a field, that is the usual one of its reason, or the first that the message names.

@@ -110,7 +110,8 @@ func (o *outcome) judge(name string, conditions []reconcile.Condition) {
 	case cause.Type == finding.Synced:
 		o.unhealthy = append(o.unhealthy, fmt.Errorf("%s is not synced: %s", name, MessageOf(cause)))
 	case ready.Status != metav1.ConditionTrue && cause.Reason != finding.Hibernated: // The file asks for a hibernation.
-		o.unhealthy = append(o.unhealthy, fmt.Errorf("%s does not become ready: %s: %s", name, cmp.Or(cause.Reason, ready.Reason), cmp.Or(MessageOf(cause), ready.Message)))
+		o.unhealthy = append(o.unhealthy,
+			fmt.Errorf("%s does not become ready: %s: %s", name, cmp.Or(cause.Reason, ready.Reason), cmp.Or(MessageOf(cause), ready.Message)))
 	}
 }
 

@@ -163,7 +163,9 @@ func (s *Cluster) pvcOf(object manifest.Object) []*unstructured.Unstructured {
 	if name == "" {
 		name = object.GetName()
 	}
-	return s.Others.Find(reconcile.Requirement{APIVersion: "v1", Kind: "PersistentVolumeClaim", Namespace: NamespaceOf(object.Unstructured), Name: chroma.PVCName(name)})
+	return s.Others.Find(reconcile.Requirement{
+		APIVersion: "v1", Kind: "PersistentVolumeClaim", Namespace: NamespaceOf(object.Unstructured), Name: chroma.PVCName(name),
+	})
 }
 
 // hasState says whether the files have the objects that the status of a composite refers to. Without them, the function would

@@ -82,7 +82,8 @@ func TestQuickSimulationGivesSameObjects(t *testing.T) {
 	// These count writes, or have random numbers.
 	counters := regexp.MustCompile(` +\S+/reconcile-request: "\d+"\n|composite: demo-\w+`)
 	for _, file := range []string{
-		chromaWith("access: {tokensSecret: {name: a}, tlsSecret: {name: b}, allowFrom: [{podSelector: {}}]}, backup: {schedule: '0 3 * * *', repositorySecret: {name: c}}"),
+		chromaWith(
+			"access: {tokensSecret: {name: a}, tlsSecret: {name: b}, allowFrom: [{podSelector: {}}]}, backup: {schedule: '0 3 * * *', repositorySecret: {name: c}}"),
 		chromaWith("compositionUpdatePolicy: Automatic, pvcDeletionPolicy: Delete"),
 		chromaWith("hibernate: true"),
 		chromaWith("hibernate: false") + "---\napiVersion: v1\nkind: LimitRange\nmetadata: {name: a}\nspec: {limits: [{type: Container, default: {memory: 1Gi}}]}\n",

@@ -87,7 +87,8 @@ func TestFunctionOwnsSuppliedStatus(t *testing.T) {
 	const status = "status: {pvc: demo-1, pvcUID: " + pvcUID + ", dataRecord: " + pvcUID + "/4, dataSchema: 1, dataProduct: chroma, " +
 		"dataVersion: 1.5.9, dataVersions: {chroma: 1.5.9}, dataAhead: [chroma]}\n"
 	for _, withSteps := range []bool{true, false} {
-		s := clusterOf(t, strings.Replace(chromaWith("image: 'docker.io/chromadb/chroma:1.5.9'"), "{name: demo}", "{name: demo, uid: a}", 1)+status+boundPVC(pvcUID, "1.4.1"))
+		s := clusterOf(t,
+			strings.Replace(chromaWith("image: 'docker.io/chromadb/chroma:1.5.9'"), "{name: demo}", "{name: demo, uid: a}", 1)+status+boundPVC(pvcUID, "1.4.1"))
 		run, err := s.prepare(s.Composites, Details{Steps: withSteps})
 		if err != nil {
 			t.Fatal(err)

@@ -11,7 +11,9 @@ func TestProbationDoubts(t *testing.T) {
 		seen []Observation
 		want bool
 	}{
-		"Starts":   {[]Observation{{Reason: "OldServer"}, {Reason: "PodTerminating"}, {Reason: "PodStarting", Process: first}, {State: Working, Process: first}}, false},
+		"Starts": {
+			[]Observation{{Reason: "OldServer"}, {Reason: "PodTerminating"}, {Reason: "PodStarting", Process: first}, {State: Working, Process: first}}, false,
+		},
 		"NotReady": {[]Observation{{Reason: "PodNotReady", Process: first}, {State: Working, Process: first}}, true},
 		"Failed":   {[]Observation{{Reason: "PodFailed", Process: first}}, true},
 		"Restart":  {[]Observation{{State: Working, Process: Process{Pod: "first", Restarts: 1}}}, true},

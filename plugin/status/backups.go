@@ -45,7 +45,8 @@ func (p printer) backupLines(of *v1.Backups) {
 	if of.Last == nil {
 		p.line("Last backup", "none of this object yet")
 	} else {
-		p.line("Last backup", fmt.Sprintf("%.8s  %s ago  %s, %s", of.Last.Snapshot, p.age(of.Last.Time), words.Count(of.Last.Records, "record"), words.Size(of.Last.Size)))
+		p.line("Last backup",
+			fmt.Sprintf("%.8s  %s ago  %s, %s", of.Last.Snapshot, p.age(of.Last.Time), words.Count(of.Last.Records, "record"), words.Size(of.Last.Size)))
 		p.line("Proven", p.proof(of))
 	}
 	if of.Note != "" {
@@ -57,7 +58,8 @@ func (p printer) backupLines(of *v1.Backups) {
 			loss.Snapshot, p.age(loss.Time), words.Count(loss.Records, "record"), words.Size(loss.Size))))
 	}
 	if last := of.Incomplete; last != nil {
-		p.line("Incomplete", p.palette.Warn(fmt.Sprintf("%.8s  %s ago  not complete: %s", last.Snapshot, p.age(last.Time), terminal.Escape(strings.Join(last.Incomplete, ", ")))))
+		p.line("Incomplete",
+			p.palette.Warn(fmt.Sprintf("%.8s  %s ago  not complete: %s", last.Snapshot, p.age(last.Time), terminal.Escape(strings.Join(last.Incomplete, ", ")))))
 	}
 }
 

@@ -72,7 +72,8 @@ func Of(v *live.View) Model {
 // write: the function tries again from time to time, and then reports no refusal. If an object was replaced, Crossplane does
 // not call the function. A Secret that cannot be read may be missing, and then the function keeps the Pod.
 func answered(v *live.View) bool {
-	return v.Answer != nil && v.Replaced.None() && len(live.Conditions(v.XR)) > 0 && v.PVCError == nil && v.PodError == nil && !v.SecretAssumed && v.Object.GetDeletionTimestamp() == nil &&
+	return v.Answer != nil && v.Replaced.None() && len(live.Conditions(v.XR)) > 0 && v.PVCError == nil &&
+		v.PodError == nil && !v.SecretAssumed && v.Object.GetDeletionTimestamp() == nil &&
 		(v.Chroma == nil || len(v.Chroma.Status.Retries) == 0)
 }
 

@@ -151,7 +151,8 @@ func releaseOf(v *live.View, of valdv1.Delivery, switching bool) string {
 		if object.GetKind() == valdv1.KindValdRelease {
 			name = object.GetName()
 		}
-		if name == vald.ReleaseName(v.Namespace(), of.Cluster) && (!switching && of.ProviderConfig == "" || live.Text(object, "spec", "providerConfigRef", "name") == of.ProviderConfig) {
+		if name == vald.ReleaseName(v.Namespace(), of.Cluster) &&
+			(!switching && of.ProviderConfig == "" || live.Text(object, "spec", "providerConfigRef", "name") == of.ProviderConfig) {
 			return object.GetKind() + " " + object.GetName()
 		}
 	}

@@ -235,7 +235,8 @@ func (p printer) clusters(s v1.Status) {
 		case cluster.Active:
 			state = "active"
 		}
-		row := terminal.Plain(cluster.Name, terminal.Dash(cluster.Role), state, cmp.Or(cluster.ID, "no id yet"), terminal.Dash(cluster.Release), terminal.Dash(cluster.Reason), sizeOf(cluster))
+		row := terminal.Plain(cluster.Name, terminal.Dash(cluster.Role), state, cmp.Or(cluster.ID, "no id yet"),
+			terminal.Dash(cluster.Release), terminal.Dash(cluster.Reason), sizeOf(cluster))
 		if cluster.Deployed != nil && !*cluster.Deployed {
 			row[5].Paint = p.palette.Bad
 		}

@@ -25,8 +25,10 @@ func TestWorstProblemHasFirstCommand(t *testing.T) {
 		reasons []finding.Reason
 		want    []string
 	}{
-		"NoProblem":     {[]finding.Reason{finding.BackupSucceeded, finding.ContinuousStarting}, nil},
-		"WorstFirst":    {[]finding.Reason{finding.CompactFailed, finding.BackupFailed, finding.NotChecked}, []string{restart, backUp, "kubectl chroma compact demo -n apps"}},
+		"NoProblem": {[]finding.Reason{finding.BackupSucceeded, finding.ContinuousStarting}, nil},
+		"WorstFirst": {
+			[]finding.Reason{finding.CompactFailed, finding.BackupFailed, finding.NotChecked}, []string{restart, backUp, "kubectl chroma compact demo -n apps"},
+		},
 		"SameCommand":   {[]finding.Reason{finding.BackupNeedsLog, finding.LogIncomplete}, []string{restart}},
 		"LongerCommand": {[]finding.Reason{finding.BackupIncomplete, finding.LogIncomplete}, []string{restart + " --wait && " + backUp}},
 		"OnlyTheCause":  {[]finding.Reason{finding.ContinuousBlocked, finding.BackupNeedsAccount}, []string{"kubectl create serviceaccount saver -n apps"}},

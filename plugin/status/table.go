@@ -66,7 +66,8 @@ func (q Query) Rows(list v1.StatusList) [][]terminal.Cell {
 			// The registry is the same for most of them, and the version is what one looks for.
 			image = image[strings.LastIndex(image, "/")+1:]
 		}
-		row := terminal.Plain(name, terminal.Dash(item.Phase), terminal.Dash(image), terminal.Dash(item.Data), terminal.Dash(attention(item)), terminal.Dash(age(q.Now(), item.Created)))
+		row := terminal.Plain(name, terminal.Dash(item.Phase), terminal.Dash(image), terminal.Dash(item.Data),
+			terminal.Dash(attention(item)), terminal.Dash(age(q.Now(), item.Created)))
 		row[1].Paint = severity(q.Palette(), item.Attention)
 		row[4].Paint = row[1].Paint
 		if item.Attention == "" && item.RestartPending {

@@ -35,7 +35,9 @@ func Follow(ctx context.Context, f factory.Factory, client *cluster.Client, obje
 }
 
 // FollowStop follows a Chroma until it hibernates. The failure can be nil.
-func FollowStop(ctx context.Context, f factory.Factory, client *cluster.Client, object *unstructured.Unstructured, timeout time.Duration, failure Failure) error {
+func FollowStop(
+	ctx context.Context, f factory.Factory, client *cluster.Client, object *unstructured.Unstructured, timeout time.Duration, failure Failure,
+) error {
 	_, err := headlineOf(f, client, object).followUntil(ctx, timeout, "the server to stop", stopped, failure)
 	return err
 }
@@ -55,7 +57,9 @@ func (q Query) Follow(ctx context.Context, timeout time.Duration, failure Failur
 }
 
 // followUntil the target has reached a goal. It prints a line for each change, and the status at the end.
-func (q Query) followUntil(ctx context.Context, timeout time.Duration, goal string, reached func(*live.View, v1.Status) bool, failure Failure) (v1.Status, error) {
+func (q Query) followUntil(
+	ctx context.Context, timeout time.Duration, goal string, reached func(*live.View, v1.Status) bool, failure Failure,
+) (v1.Status, error) {
 	var last Model
 	var failed error
 	var start startLines

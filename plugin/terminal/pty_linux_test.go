@@ -45,11 +45,14 @@ func TestPaletteOnATerminal(t *testing.T) {
 		environment map[string]string
 		want        string
 	}{
-		"Auto":          {reason: "A user sees colours.", when: Auto, want: "\x1b[32mx\x1b[0m"},
-		"NoColor":       {reason: "NO_COLOR turns them off.", when: Auto, environment: map[string]string{"NO_COLOR": "1"}, want: "x"},
-		"Dumb":          {reason: "A terminal that cannot show them gets none.", when: Auto, environment: map[string]string{"TERM": "dumb"}, want: "x"},
-		"Never":         {reason: "The flag turns them off.", when: Never, want: "x"},
-		"AlwaysNoColor": {reason: "The flag is a user's own word, and stands above the environment.", when: Always, environment: map[string]string{"NO_COLOR": "1"}, want: "\x1b[32mx\x1b[0m"},
+		"Auto":    {reason: "A user sees colours.", when: Auto, want: "\x1b[32mx\x1b[0m"},
+		"NoColor": {reason: "NO_COLOR turns them off.", when: Auto, environment: map[string]string{"NO_COLOR": "1"}, want: "x"},
+		"Dumb":    {reason: "A terminal that cannot show them gets none.", when: Auto, environment: map[string]string{"TERM": "dumb"}, want: "x"},
+		"Never":   {reason: "The flag turns them off.", when: Never, want: "x"},
+		"AlwaysNoColor": {
+			reason: "The flag is a user's own word, and stands above the environment.",
+			when:   Always, environment: map[string]string{"NO_COLOR": "1"}, want: "\x1b[32mx\x1b[0m",
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -33,12 +33,16 @@ func TestWrap(t *testing.T) {
 		text   string
 		want   []string
 	}{
-		"Short":     {reason: "What fits stays on a line.", text: "a b", want: []string{"a b"}},
-		"Long":      {reason: "Lines end between words.", text: "one two three", want: []string{"one two", "three"}},
-		"LongWord":  {reason: "A word that is too long stays whole, so that it can be copied.", text: "a kubectl-annotate b", want: []string{"a", "kubectl-annotate", "b"}},
+		"Short": {reason: "What fits stays on a line.", text: "a b", want: []string{"a b"}},
+		"Long":  {reason: "Lines end between words.", text: "one two three", want: []string{"one two", "three"}},
+		"LongWord": {
+			reason: "A word that is too long stays whole, so that it can be copied.", text: "a kubectl-annotate b", want: []string{"a", "kubectl-annotate", "b"},
+		},
 		"Paragraph": {reason: "Line breaks stay.", text: "a\nb", want: []string{"a", "b"}},
-		"Command":   {reason: "A command at the end stays whole, on its own line.", text: "Do it now: kubectl get pods", want: []string{"Do it", "now:", "  kubectl get pods"}},
-		"Umlauts":   {reason: "Characters count, not bytes.", text: "üüü üüüü", want: []string{"üüü üüüü"}},
+		"Command": {
+			reason: "A command at the end stays whole, on its own line.", text: "Do it now: kubectl get pods", want: []string{"Do it", "now:", "  kubectl get pods"},
+		},
+		"Umlauts": {reason: "Characters count, not bytes.", text: "üüü üüüü", want: []string{"üüü üüüü"}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -101,7 +101,8 @@ func BenchmarkRewind(b *testing.B) {
 	restore := func(want string, more ...string) float64 {
 		folder, began := b.TempDir(), time.Now()
 		defer os.RemoveAll(folder)
-		if message, succeeded := run(b, secret, append([]string{"restore", "--folder=" + folder, "--of=demo"}, more...)...); !succeeded || !strings.Contains(message, want) {
+		if message, succeeded := run(b, secret, append([]string{"restore", "--folder=" + folder, "--of=demo"}, more...)...); !succeeded ||
+			!strings.Contains(message, want) {
 			b.Fatal(message)
 		}
 		if status, _ := prepare(b, folder, version); status.State != v1alpha1.VolumeIndexRebuilt {

@@ -54,7 +54,8 @@ func TestExpiredKeyIsReported(t *testing.T) {
 	// The restore reads a copy, as in a second region.
 	second := s.store.secret("second", password)
 	s.store.create("second")
-	plainRestic(t, append(slices.Clone(second), strings.Replace(s.secret[0], "RESTIC_", "RESTIC_FROM_", 1), "RESTIC_FROM_PASSWORD="+password), "copy", "--retry-lock=15m")
+	plainRestic(t, append(slices.Clone(second), strings.Replace(s.secret[0], "RESTIC_", "RESTIC_FROM_", 1), "RESTIC_FROM_PASSWORD="+password),
+		"copy", "--retry-lock=15m")
 	s.secret = second
 	s.wantRestored(contentsOf(t, s.chroma))
 }

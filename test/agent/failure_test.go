@@ -44,9 +44,11 @@ func TestFailedBackupLeavesServerAlone(t *testing.T) {
 			before: func(*testing.T) { f.knows("wrong-horse") }, want: "wrong password",
 		},
 		"OtherSecret": {reason: "The agent does not know the password.", secret: f.store.secret("other", "wrong-horse"), want: "needs the token"},
-		"NoSecret":    {reason: "To wait for the agent would not help.", secret: []string{}, arguments: []string{"--agent=https://127.0.0.1:1"}, want: "has no RESTIC_PASSWORD"},
-		"FullVolume":  {reason: "The copy does not fit.", arguments: []string{"--folder=" + smallVolume(t)}, want: "no space left on device"},
-		"NoAgent":     {reason: "The server is stopped.", arguments: []string{"--agent=https://127.0.0.1:1"}, want: "cannot reach the agent"},
+		"NoSecret": {
+			reason: "To wait for the agent would not help.", secret: []string{}, arguments: []string{"--agent=https://127.0.0.1:1"}, want: "has no RESTIC_PASSWORD",
+		},
+		"FullVolume": {reason: "The copy does not fit.", arguments: []string{"--folder=" + smallVolume(t)}, want: "no space left on device"},
+		"NoAgent":    {reason: "The server is stopped.", arguments: []string{"--agent=https://127.0.0.1:1"}, want: "cannot reach the agent"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -58,10 +58,13 @@ func BenchmarkTenantQuery(b *testing.B) {
 		}
 	}
 	proxy := server.FreeAddress(b)
-	process := background(b, slices.Concat([]string{"watch", "--folder=" + folder, "--address=127.0.0.1:0", "--server=" + chroma.URL, "--proxy=" + proxy}, tokens)...)
+	process := background(b,
+		slices.Concat([]string{"watch", "--folder=" + folder, "--address=127.0.0.1:0", "--server=" + chroma.URL, "--proxy=" + proxy}, tokens)...)
 	front := startGateway(b, "http://"+proxy, tokens...)
 	front.await(b, "/ready", "")
-	ways := []*client.Client{direct, clientWith("http://"+proxy, token), clientWith("http://"+proxy, "limited-0"), clientWith("http://"+front.clients, "limited-0")}
+	ways := []*client.Client{
+		direct, clientWith("http://"+proxy, token), clientWith("http://"+proxy, "limited-0"), clientWith("http://"+front.clients, "limited-0"),
+	}
 	query, took := client.Query{Embeddings: records.Embeddings[:1], Results: 10, Include: []string{"distances"}}, make([][]time.Duration, len(ways))
 	for round := 0; b.Loop(); round++ {
 		for i := range 100 * len(ways) {
@@ -101,13 +104,16 @@ func BenchmarkGatewayMemory(b *testing.B) {
 	defer sink.Close()
 	front := startGateway(b, sink.URL, append(tokens, "--certificate="+mounted.Certificate(b, sink.TLS.Certificates[0]))...)
 	front.await(b, "/ready", "")
-	via := &http.Client{Transport: withToken{&http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}, MaxIdleConnsPerHost: gateway.MostHeld}, "limited-0"}}
+	via := &http.Client{
+		Transport: withToken{&http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}, MaxIdleConnsPerHost: gateway.MostHeld}, "limited-0"},
+	}
 	for b.Loop() {
 		away.Lock()
 		clients := sync.WaitGroup{}
 		for i := range gateway.MostHeld {
 			clients.Go(func() {
-				request, _ := http.NewRequestWithContext(b.Context(), http.MethodPost, "https://"+front.clients+"/api/v2/tenants/t/databases/d/collections/c/add", strings.NewReader(body))
+				request, _ := http.NewRequestWithContext(b.Context(), http.MethodPost,
+					"https://"+front.clients+"/api/v2/tenants/t/databases/d/collections/c/add", strings.NewReader(body))
 				response, err := via.Do(request)
 				if err != nil || response.Body.Close() != nil || response.StatusCode != http.StatusOK {
 					b.Errorf("a held request failed: %v, %v", response, err)

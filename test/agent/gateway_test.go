@@ -23,7 +23,8 @@ type runningGateway struct {
 func startGateway(t testing.TB, chroma string, flags ...string) runningGateway {
 	t.Helper()
 	g := runningGateway{clients: server.FreeAddress(t), status: server.FreeAddress(t), hibernated: server.FreeAddress(t)}
-	g.process = background(t, append([]string{"gateway", "--server=" + chroma, "--proxy=" + g.clients, "--address=" + g.status, "--hibernated=" + g.hibernated}, flags...)...)
+	g.process = background(t,
+		append([]string{"gateway", "--server=" + chroma, "--proxy=" + g.clients, "--address=" + g.status, "--hibernated=" + g.hibernated}, flags...)...)
 	return g
 }
 

@@ -45,7 +45,8 @@ func TestHistoryCountsWritesOfServer(t *testing.T) {
 	skip.Below(t, level.Merge)
 	const readOnly = "fedcba9876543210"
 	folder, tokens, proxy := t.TempDir(), t.TempDir(), server.FreeAddress(t)
-	if err := errors.Join(os.WriteFile(filepath.Join(tokens, "app"), []byte(token), 0o600), os.WriteFile(filepath.Join(tokens, "reader.a"), []byte(readOnly), 0o600)); err != nil {
+	if err := errors.Join(os.WriteFile(filepath.Join(tokens, "app"), []byte(token), 0o600),
+		os.WriteFile(filepath.Join(tokens, "reader.a"), []byte(readOnly), 0o600)); err != nil {
 		t.Fatal(err)
 	}
 	prepare(t, folder, version)
@@ -88,11 +89,14 @@ func TestHistoryCountsWritesOfServer(t *testing.T) {
 		status int
 		want   counts
 	}{
-		"All":        {token: token, query: history.Query{Interval: time.Hour}, status: http.StatusOK, want: all},
-		"ReadOnly":   {token: readOnly, query: history.Query{Interval: time.Second}, status: http.StatusOK, want: all},
-		"Derived":    {token: history.Token(readOnly), query: history.Query{Interval: time.Hour}, status: http.StatusOK, want: all},
-		"Since":      {token: token, query: history.Query{Since: mistake, Interval: time.Hour}, status: http.StatusOK, want: counts{"books": {1, 1, 3}}},
-		"Until":      {token: token, query: history.Query{Until: mistake.Add(-time.Second), Interval: time.Hour}, status: http.StatusOK, want: counts{"books": {100, 0, 0}, "films": {7, 0, 0}}},
+		"All":      {token: token, query: history.Query{Interval: time.Hour}, status: http.StatusOK, want: all},
+		"ReadOnly": {token: readOnly, query: history.Query{Interval: time.Second}, status: http.StatusOK, want: all},
+		"Derived":  {token: history.Token(readOnly), query: history.Query{Interval: time.Hour}, status: http.StatusOK, want: all},
+		"Since":    {token: token, query: history.Query{Since: mistake, Interval: time.Hour}, status: http.StatusOK, want: counts{"books": {1, 1, 3}}},
+		"Until": {
+			token: token, query: history.Query{Until: mistake.Add(-time.Second), Interval: time.Hour},
+			status: http.StatusOK, want: counts{"books": {100, 0, 0}, "films": {7, 0, 0}},
+		},
 		"Collection": {token: token, query: history.Query{Collection: "films", Interval: time.Hour}, status: http.StatusOK, want: counts{"films": {7, 0, 0}}},
 		"Text":       {token: token, query: history.Query{Collection: "' OR 1 --", Interval: time.Hour}, status: http.StatusOK, want: counts{}},
 		"BadQuery":   {token: token, status: http.StatusBadRequest},

@@ -21,7 +21,9 @@ import (
 // withUnknownFormat returns a server whose database looks like that of a later release.
 func withUnknownFormat(t *testing.T, data dataset.Data) fixture {
 	t.Helper()
-	f := fixture{TB: t, version: version, backups: server.FreeAddress(t), store: startStore(t), folder: t.TempDir(), password: filepath.Join(t.TempDir(), "password")}
+	f := fixture{
+		TB: t, version: version, backups: server.FreeAddress(t), store: startStore(t), folder: t.TempDir(), password: filepath.Join(t.TempDir(), "password"),
+	}
 	f.knows(password)
 	f.store.create("demo")
 	running := server.Start(t, server.Require(t, version), server.Options{Volume: f.folder})
@@ -62,7 +64,8 @@ func TestUnknownFormatIsBackedUpThroughAPI(t *testing.T) {
 	defer f.stop()
 	secret := f.store.secret("demo", password)
 	first := f.mustBackup(t, secret)
-	if first.Method != v1alpha1.BackupThroughAPI || first.Records != int64(data.Records()) || first.Collections != int64(len(data)) || first.CoversTo != nil || first.Message != "" {
+	if first.Method != v1alpha1.BackupThroughAPI || first.Records != int64(data.Records()) ||
+		first.Collections != int64(len(data)) || first.CoversTo != nil || first.Message != "" {
 		t.Fatalf("want a backup through the API with %d records and without a history, got %+v", data.Records(), first)
 	}
 	before := f.store.size()

@@ -32,7 +32,8 @@ func (f fixture) addUnloggedCollection(name string) {
 		f.Fatal(err)
 	}
 	defer database.Close()
-	if _, err := database.ExecContext(f.Context(), `DELETE FROM embeddings_queue WHERE topic LIKE '%' || ? AND CAST(id AS INTEGER) < 1000`, collection.ID); err != nil {
+	if _, err := database.ExecContext(f.Context(), `DELETE FROM embeddings_queue WHERE topic LIKE '%' || ? AND CAST(id AS INTEGER) < 1000`,
+		collection.ID); err != nil {
 		f.Fatal(err)
 	}
 }
@@ -47,14 +48,16 @@ func TestIncompleteBackupReplacesNoCompleteOne(t *testing.T) {
 	f.addUnloggedCollection("notes")
 	var saved []string
 	for _, arguments := range [][]string{{"--keep=last=1"}, nil, nil, nil, nil} {
-		message, succeeded := run(t, secret, append(slices.DeleteFunc(f.arguments(t), func(a string) bool { return strings.HasPrefix(a, "--keep") }), arguments...)...)
+		message, succeeded := run(t, secret,
+			append(slices.DeleteFunc(f.arguments(t), func(a string) bool { return strings.HasPrefix(a, "--keep") }), arguments...)...)
 		status := v1alpha1.BackupStatus{}
 		if err := json.Unmarshal([]byte(message), &status); err != nil || succeeded || !slices.Equal(status.IncompleteCollections(), []string{"notes"}) {
 			t.Fatalf("want an incomplete backup, and a Job that fails, got %s", message)
 		}
 		saved = append(saved, status.Snapshot+" [notes]")
 	}
-	if want, metrics := fmt.Sprintf("\nchroma_last_backup_timestamp_seconds %g\n", float64(complete.Time.Unix())), scrape(t, f.agent); !strings.Contains(metrics, want) {
+	if want, metrics := fmt.Sprintf("\nchroma_last_backup_timestamp_seconds %g\n",
+		float64(complete.Time.Unix())), scrape(t, f.agent); !strings.Contains(metrics, want) {
 		t.Errorf("want the metric of the complete backup%sgot\n%s", want, metrics)
 	}
 
@@ -79,7 +82,8 @@ func TestIncompleteBackupReplacesNoCompleteOne(t *testing.T) {
 		t.Errorf("restic restore latest: want the complete backup, got %+v: %v", found, err)
 	}
 	for _, choice := range []string{"--snapshot=latest", "--before=2999-01-01T00:00:00Z"} {
-		if message, _ := run(t, secret, "restore", "--folder="+t.TempDir(), "--of=demo", choice); !strings.HasPrefix(message, "Restored the backup "+complete.Snapshot[:8]) {
+		if message, _ := run(t, secret, "restore", "--folder="+t.TempDir(), "--of=demo",
+			choice); !strings.HasPrefix(message, "Restored the backup "+complete.Snapshot[:8]) {
 			t.Errorf("%s: want the complete backup, got %q", choice, message)
 		}
 	}

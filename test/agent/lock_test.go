@@ -82,7 +82,9 @@ func TestInitContainersWaitForEachOther(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, arguments := range [][]string{nextPrepare(folder), append(nextPrepare(folder), "--keep-log=unreadable"), {"restore", "--folder=" + folder, "--of=default/demo"}} {
+	for _, arguments := range [][]string{
+		nextPrepare(folder), append(nextPrepare(folder), "--keep-log=unreadable"), {"restore", "--folder=" + folder, "--of=default/demo"},
+	} {
 		command, ended := waiting(t, arguments...)
 		if err := command.Process.Signal(syscall.SIGTERM); err != nil {
 			t.Fatal(err)
@@ -127,7 +129,8 @@ func TestWatchKeepsItsLockUntilServerHasEnded(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer slow.Close()
-	fmt.Fprintf(slow, "POST /api/v2/tenants HTTP/1.1\r\nHost: demo\r\nContent-Type: application/json\r\nExpect: 100-continue\r\nContent-Length: %d\r\n\r\n", len(body))
+	fmt.Fprintf(slow,
+		"POST /api/v2/tenants HTTP/1.1\r\nHost: demo\r\nContent-Type: application/json\r\nExpect: 100-continue\r\nContent-Length: %d\r\n\r\n", len(body))
 	answers := bufio.NewReader(slow)
 	want := func(status int) {
 		t.Helper()

@@ -43,7 +43,8 @@ var buildAgent = sync.OnceValues(func() (string, error) {
 	info, _ := debug.ReadBuildInfo()
 	race := slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"})
 	path := filepath.Join(built, "agent")
-	build := exec.CommandContext(context.Background(), "go", "build", "-race="+strconv.FormatBool(race), "-buildvcs=false", "-ldflags=-s -w", "-o", path, "../../agent")
+	build := exec.CommandContext(context.Background(), "go", "build", "-race="+strconv.FormatBool(race),
+		"-buildvcs=false", "-ldflags=-s -w", "-o", path, "../../agent")
 	if output, err := build.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("cannot build the agent: %w: %s", err, output)
 	}

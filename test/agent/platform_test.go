@@ -47,7 +47,8 @@ func TestBackupAndRestoreNeedNoKeys(t *testing.T) {
 	environment := slices.DeleteFunc(f.store.secret("demo", password), func(variable string) bool { return strings.HasPrefix(variable, "AWS_") })
 	environment = append(environment, "AWS_CONTAINER_CREDENTIALS_FULL_URI="+issuer.URL, "AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE="+file)
 	saved := f.mustBackup(t, environment)
-	if message, succeeded := run(t, environment, "restore", "--folder="+t.TempDir(), "--of=apps/demo"); !succeeded || !strings.Contains(message, saved.Snapshot[:8]) {
+	if message, succeeded := run(t, environment, "restore", "--folder="+t.TempDir(), "--of=apps/demo"); !succeeded ||
+		!strings.Contains(message, saved.Snapshot[:8]) {
 		t.Errorf("want the snapshot %s, got %q", saved.Snapshot, message)
 	}
 }

@@ -133,7 +133,8 @@ func TestRefusalIsDownloadedOnce(t *testing.T) {
 		command := agent(t, "restore", "--folder="+folder, "--of=demo", "--at=2020-01-01T00:00:00Z", "--restic="+restic(t), "--termination-log="+os.DevNull)
 		command.Env = append(append(command.Env, secret...), "TMPDIR="+scratch)
 		log, err := command.CombinedOutput()
-		if want := "works is " + coverage.Text(status.CoversFrom.Time); err == nil || !strings.Contains(string(log), want) || (report.LastProgress(string(log)) != nil) != downloads {
+		if want := "works is " + coverage.Text(status.CoversFrom.Time); err == nil || !strings.Contains(string(log), want) ||
+			(report.LastProgress(string(log)) != nil) != downloads {
 			t.Errorf("want %q, and a download: %t, got:\n%s", want, downloads, log)
 		}
 		if left, _ := os.ReadDir(folder); len(left) > 0 {

@@ -59,7 +59,9 @@ func (s *server) randomRules(t *testing.T, random *rand.Rand, namespace string) 
 	var rules admission.Rules
 	if random.IntN(3) > 0 {
 		hard := corev1.ResourceList{}
-		for _, name := range []corev1.ResourceName{"pods", "cpu", "requests.cpu", "limits.cpu", "memory", "requests.memory", "limits.memory", "requests.ephemeral-storage", "requests.example.com/gpu"} {
+		for _, name := range []corev1.ResourceName{
+			"pods", "cpu", "requests.cpu", "limits.cpu", "memory", "requests.memory", "limits.memory", "requests.ephemeral-storage", "requests.example.com/gpu",
+		} {
 			if random.IntN(4) == 0 {
 				hard[name] = quantity(random, 8)
 			}
@@ -74,7 +76,9 @@ func (s *server) randomRules(t *testing.T, random *rand.Rand, namespace string) 
 			Spec: corev1.ResourceQuotaSpec{Hard: hard},
 		}
 		if scoped {
-			quota.Spec.Scopes = []corev1.ResourceQuotaScope{[]corev1.ResourceQuotaScope{corev1.ResourceQuotaScopeNotTerminating, corev1.ResourceQuotaScopeTerminating}[random.IntN(2)]}
+			quota.Spec.Scopes = []corev1.ResourceQuotaScope{
+				[]corev1.ResourceQuotaScope{corev1.ResourceQuotaScopeNotTerminating, corev1.ResourceQuotaScopeTerminating}[random.IntN(2)],
+			}
 		}
 		s.store(t, &quota)
 		quota.Status = corev1.ResourceQuotaStatus{Hard: hard, Used: corev1.ResourceList{}}

@@ -116,9 +116,11 @@ func TestCommands(t *testing.T) {
 		s.create(t, object(t, `{"apiVersion":"v1","kind":"LimitRange","metadata":{"name":"small","namespace":"default"},
 			"spec":{"limits":[{"type":"Pod","max":{"memory":"1Mi"}}]}}`))
 		defer func() {
-			_ = s.of(object(t, `{"apiVersion":"v1","kind":"LimitRange","metadata":{"name":"small","namespace":"default"}}`)).Delete(t.Context(), "small", metav1.DeleteOptions{})
+			_ = s.of(object(t, `{"apiVersion":"v1","kind":"LimitRange","metadata":{"name":"small","namespace":"default"}}`)).
+				Delete(t.Context(), "small", metav1.DeleteOptions{})
 		}()
-		want(t, s.run(t, "upgrade", "apply", "demo", "--image", repository+"1.5.10", "--check-registry=false", "-y"), exit.Refused, "maximum memory usage per Pod is 1Mi")
+		want(t, s.run(t, "upgrade", "apply", "demo", "--image", repository+"1.5.10", "--check-registry=false", "-y"),
+			exit.Refused, "maximum memory usage per Pod is 1Mi")
 	})
 	t.Run("ConflictsAreTakenOverOnlyWhenAsked", func(t *testing.T) {
 		intent := object(t, `{"apiVersion":"chroma.chromadotnet.org/v1alpha1","kind":"Chroma","metadata":{"name":"demo","namespace":"default"},

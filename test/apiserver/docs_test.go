@@ -41,7 +41,8 @@ func TestKubectlCommandsOfDocs(t *testing.T) {
 	command := regexp.MustCompile(`(?m)^ {4,}(kubectl (?:annotate|apply|create|delete|get|label|patch) (?:-f - <<END(?s:.*?)\n {4}END$|[^|>\n]*))`)
 	// The kinds belong to the Prometheus Operator and the snapshot controller. A dry run creates no namespace for the next command.
 	expected := regexp.MustCompile(`(?i)podmonitor|prometheusrule|"VolumeSnapshot"|NotFound|namespaces "apps" not found`)
-	examples, ran := strings.NewReplacer("NAMESPACE", namespace, "NAME", "demo", "SIZE", "20Gi", "VERSION", "v0.1.0", "backup.env", "/dev/null", "token.txt", "/dev/null",
+	examples, ran := strings.NewReplacer("NAMESPACE", namespace, "NAME", "demo", "SIZE", "20Gi",
+		"VERSION", "v0.1.0", "backup.env", "/dev/null", "token.txt", "/dev/null",
 		"--namespace big", "--namespace "+namespace, "secrets.yaml", "examples/tutorial/store.yaml",
 		"--namespace apps -f demo.yaml", "-f examples/single-node.yaml"), 0
 	for _, page := range append(pages, "../../README.md") {

@@ -217,7 +217,9 @@ func (s *server) tryComposed(t *testing.T) {
 			t.Run(scenario, func(t *testing.T) { s.wantAccepted(t, object, metav1.DryRunAll) })
 		}
 	}
-	want := []string{"ConfigMap", "CronJob", "Deployment", "Job", "NetworkPolicy", "Pod", "PodDisruptionBudget", "Role", "RoleBinding", "Service", "ServiceAccount", "StatefulSet"}
+	want := []string{
+		"ConfigMap", "CronJob", "Deployment", "Job", "NetworkPolicy", "Pod", "PodDisruptionBudget", "Role", "RoleBinding", "Service", "ServiceAccount", "StatefulSet",
+	}
 	if diff := cmp.Diff(want, slices.Sorted(maps.Keys(seen))); diff != "" {
 		t.Errorf("composed kinds: -want, +got:\n%s", diff)
 	}
@@ -251,7 +253,8 @@ func withResources(t *testing.T, crd *extv1.CustomResourceDefinition, part, reso
 		text, _ := json.Marshal(objects[len(objects)-1].Object["spec"])
 		spec = string(text[1 : len(text)-1])
 	}
-	out := objectsIn(t, fmt.Sprintf("{apiVersion: %s, kind: %s, metadata: {name: %s, finalizers: [example.org/a]}, spec: {%s}}", chromas().GroupVersion(), crd.Spec.Names.Kind, name, spec))[0]
+	out := objectsIn(t, fmt.Sprintf("{apiVersion: %s, kind: %s, metadata: {name: %s, finalizers: [example.org/a]}, spec: {%s}}",
+		chromas().GroupVersion(), crd.Spec.Names.Kind, name, spec))[0]
 	if crd.Spec.Scope == extv1.NamespaceScoped {
 		out.SetNamespace("team-a")
 	}

@@ -93,16 +93,19 @@ func TestLintRefusesWhatKubectlRefuses(t *testing.T) {
 		"other-label-number":     plain + "---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, labels: {b: 1}}\n",
 		"other-unknown-field":    plain + "---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndate: {}\n",
 		"other-namespace":        plain + "---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, namespace: team-a}\n",
-		"other-plain-quantity":   plain + "---\napiVersion: v1\nkind: PersistentVolumeClaim\nmetadata: {name: a}\nspec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1000000}}}\n",
-		"other-repeated-env":     plain + "---\napiVersion: v1\nkind: PodTemplate\nmetadata: {name: a}\ntemplate: {spec: {containers: [{name: a, image: a, env: [{name: A}, {name: A}]}]}}\n",
-		"own-generatename":       metadata("generateName: demo-"),
-		"function-image":         named + "spec: {image: 'example.org/chroma:1.5.9', storage: {size: 1Gi}}\n",
-		"function-selector":      named + "spec: {nodeSelector: {a b: c}, storage: {size: 1Gi}}\n",
+		"other-plain-quantity": plain + "---\napiVersion: v1\nkind: PersistentVolumeClaim\nmetadata: {name: a}\n" +
+			"spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1000000}}}\n",
+		"other-repeated-env": plain + "---\napiVersion: v1\nkind: PodTemplate\nmetadata: {name: a}\n" +
+			"template: {spec: {containers: [{name: a, image: a, env: [{name: A}, {name: A}]}]}}\n",
+		"own-generatename":  metadata("generateName: demo-"),
+		"function-image":    named + "spec: {image: 'example.org/chroma:1.5.9', storage: {size: 1Gi}}\n",
+		"function-selector": named + "spec: {nodeSelector: {a b: c}, storage: {size: 1Gi}}\n",
 	}
 	// kubectl gets the composed object with the same values instead of these files.
 	composed := map[string]string{}
 	for i, fields := range []string{
-		"schedule: 0 25 * * *", "schedule: 0 3 * * 7", "schedule: '*/0 3 * * *'", "schedule: '0 3 ? jan-MAR mon,fri'", "schedule: '@midnight'", "schedule: 0 3 31 2 *",
+		"schedule: 0 25 * * *", "schedule: 0 3 * * 7", "schedule: '*/0 3 * * *'", "schedule: '0 3 ? jan-MAR mon,fri'",
+		"schedule: '@midnight'", "schedule: 0 3 31 2 *",
 		"schedule: 0 3 * * *, timeZone: Europe/Roma", "schedule: 0 3 * * *, timeZone: Europe", "schedule: 0 3 * * *, timeZone: Etc/GMT+1",
 	} {
 		name := fmt.Sprint("composed-cronjob-", i)
@@ -111,7 +114,8 @@ func TestLintRefusesWhatKubectlRefuses(t *testing.T) {
 			", jobTemplate: {spec: {template: {spec: {restartPolicy: Never, containers: [{name: a, image: a}]}}}}}\n"
 	}
 	for i, peer := range []string{
-		"ipBlock: {cidr: 10.0.0.0}", "ipBlock: {cidr: 10.0.0.1/8}", "ipBlock: {cidr: 'fd00::/8', except: ['fd00::/9']}", "ipBlock: {cidr: 10.0.0.0/8, except: [10.0.0.0/8]}",
+		"ipBlock: {cidr: 10.0.0.0}", "ipBlock: {cidr: 10.0.0.1/8}", "ipBlock: {cidr: 'fd00::/8', except: ['fd00::/9']}",
+		"ipBlock: {cidr: 10.0.0.0/8, except: [10.0.0.0/8]}",
 		"ipBlock: {cidr: 10.0.0.0/8, except: [11.0.0.0/16]}", "ipBlock: {cidr: 10.0.0.0/8}, podSelector: {}", "podSelector: {matchLabels: {a: b c}}",
 		"namespaceSelector: {matchExpressions: [{key: a, operator: In}]}", "podSelector: {}, namespaceSelector: {matchExpressions: [{key: a, operator: Exists}]}",
 	} {

@@ -32,7 +32,8 @@ func startWithPackages(t *testing.T) *server {
 	s.define(t, open("apiextensions.crossplane.io", "v2", "CompositeResourceDefinition", "compositeresourcedefinitions", extv1.ClusterScoped),
 		open("pkg.crossplane.io", "v1", "ConfigurationRevision", "configurationrevisions", extv1.ClusterScoped))
 	s.create(t, objectsIn(t, "{apiVersion: v1, kind: Namespace, metadata: {name: crossplane-system}}")[0])
-	s.create(t, objectsIn(t, "{apiVersion: pkg.crossplane.io/v1, kind: Provider, metadata: {name: kubernetes}, spec: {package: example.org/provider-kubernetes}}")[0])
+	s.create(t,
+		objectsIn(t, "{apiVersion: pkg.crossplane.io/v1, kind: Provider, metadata: {name: kubernetes}, spec: {package: example.org/provider-kubernetes}}")[0])
 	return s
 }
 
@@ -65,7 +66,9 @@ func (s *server) addDefinition(t *testing.T, kind definition.Kind, edit func(ver
 	}
 	xrd := objectsIn(t, string(text))[0]
 	xrd.SetGroupVersionKind(cluster.CompositeResourceDefinition())
-	xrd.SetOwnerReferences([]metav1.OwnerReference{{APIVersion: "pkg.crossplane.io/v1", Kind: "ConfigurationRevision", Name: currentRevision, UID: "1", Controller: new(true)}})
+	xrd.SetOwnerReferences([]metav1.OwnerReference{
+		{APIVersion: "pkg.crossplane.io/v1", Kind: "ConfigurationRevision", Name: currentRevision, UID: "1", Controller: new(true)},
+	})
 	edit(xrd.Object["spec"].(map[string]any)["versions"].([]any)[0].(map[string]any))
 	s.create(t, xrd)
 	return xrd
@@ -98,7 +101,8 @@ func TestRefusedDefinitionIsShown(t *testing.T) {
 	want(t, s.run(t, append(install, "--wait=false")...), exit.Fine)
 	s.reportHealthy(t)
 	file := filepath.Join(t.TempDir(), "chroma.yaml")
-	if err := os.WriteFile(file, []byte("apiVersion: chroma.chromadotnet.org/v1alpha1\nkind: Chroma\nmetadata: {name: demo}\nspec: {storage: {size: 1Gi}}"), 0o600); err != nil {
+	if err := os.WriteFile(file, []byte("apiVersion: chroma.chromadotnet.org/v1alpha1\nkind: Chroma\nmetadata: {name: demo}\nspec: {storage: {size: 1Gi}}"),
+		0o600); err != nil {
 		t.Fatal(err)
 	}
 	before := s.stored(t, cluster.CustomResourceDefinition(), chromasName)
@@ -113,8 +117,10 @@ func TestRefusedDefinitionIsShown(t *testing.T) {
 		"XChroma": {definition.KindXChroma, addExpensiveRule, []string{"refuses the CRD x" + chromasName, cost}},
 		"Vald":    {definition.KindValdOperatorRelease, addExpensiveRule, []string{"refuses the CRD valdoperatorreleases.vald.vdaas.org", cost}},
 		// The CRD of XChromas is new, but that of Chromas has stored the previous version.
-		"OnlyClaim": {definition.KindXChroma, func(version map[string]any) { version["name"] = "v2" }, []string{"refuses the CRD " + chromasName, "status.storedVersions"}},
-		"Accepted":  {definition.KindXChroma, func(version map[string]any) { delete(version, "additionalPrinterColumns") }, nil},
+		"OnlyClaim": {
+			definition.KindXChroma, func(version map[string]any) { version["name"] = "v2" }, []string{"refuses the CRD " + chromasName, "status.storedVersions"},
+		},
+		"Accepted": {definition.KindXChroma, func(version map[string]any) { delete(version, "additionalPrinterColumns") }, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			xrd := s.addDefinition(t, tc.kind, tc.edit)

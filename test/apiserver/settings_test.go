@@ -34,7 +34,8 @@ const usersOfSettings = `
 {apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRoleBinding, metadata: {name: tenant},
  roleRef: {kind: ClusterRole, name: tenant}, subjects: [{kind: Group, name: "system:authenticated"}]}
 ---
-{apiVersion: rbac.authorization.k8s.io/v1, kind: Role, metadata: {name: pods, namespace: default}, rules: [{apiGroups: [""], resources: [pods], verbs: [create]}]}
+{apiVersion: rbac.authorization.k8s.io/v1, kind: Role, metadata: {name: pods, namespace: default},
+ rules: [{apiGroups: [""], resources: [pods], verbs: [create]}]}
 ---
 {apiVersion: rbac.authorization.k8s.io/v1, kind: RoleBinding, metadata: {name: pods, namespace: default},
  roleRef: {kind: Role, name: pods}, subjects: [{kind: User, name: developer}]}
@@ -170,7 +171,8 @@ func TestPoliciesForSettings(t *testing.T) {
 			return err
 		})
 	}
-	vald := objectsIn(t, "{apiVersion: vald.vdaas.org/v1, kind: ValdOperatorRelease, metadata: {namespace: default, name: demo}, spec: {"+valdBackup+"serviceAccountName: a}}}")[0]
+	vald := objectsIn(t,
+		"{apiVersion: vald.vdaas.org/v1, kind: ValdOperatorRelease, metadata: {namespace: default, name: demo}, spec: {"+valdBackup+"serviceAccountName: a}}}")[0]
 	s.create(t, vald)
 	for patch, refusal := range map[string]string{`{"serviceAccountName":"b"}`: needsPods, `{"schedule":"@hourly"}`: ""} {
 		wantRefusal(t, patch, refusal, func() error {
@@ -208,12 +210,14 @@ func TestPoliciesForSettings(t *testing.T) {
 		s.create(t, object)
 		return object
 	}
-	claimed := xchromaOf("claimed", "serviceAccountName: a, claimRef: {apiVersion: chroma.chromadotnet.org/v1alpha1, kind: Chroma, namespace: default, name: demo}")
+	claimed := xchromaOf("claimed",
+		"serviceAccountName: a, claimRef: {apiVersion: chroma.chromadotnet.org/v1alpha1, kind: Chroma, namespace: default, name: demo}")
 	unclaimed := xchromaOf("unclaimed", "hibernate: true")
 	const needsAll, crossplane = "you need the permission to create Pods in all namespaces", "system:serviceaccount:crossplane-system:crossplane"
 	const fallback, account = `{"status":{"lastReadySpec":"{\"serviceAccountName\":\"b\"}"}}`, `{"spec":{"serviceAccountName":"b"}}`
 	for _, object := range []*unstructured.Unstructured{existing, claimed} {
-		if _, err := s.of(object).Patch(t.Context(), object.GetName(), types.MergePatchType, []byte(`{"status":{"lastReadySpec":"{}"}}`), metav1.PatchOptions{}, "status"); err != nil {
+		if _, err := s.of(object).Patch(t.Context(), object.GetName(), types.MergePatchType,
+			[]byte(`{"status":{"lastReadySpec":"{}"}}`), metav1.PatchOptions{}, "status"); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -243,7 +247,8 @@ func TestPoliciesForSettings(t *testing.T) {
 			subresources = []string{"status"}
 		}
 		wantRefusal(t, tc.name, tc.refusal, func() error {
-			_, err := s.as(tc.user).of(tc.of).Patch(t.Context(), tc.of.GetName(), types.MergePatchType, []byte(tc.patch), metav1.PatchOptions{DryRun: dry}, subresources...)
+			_, err := s.as(tc.user).of(tc.of).Patch(t.Context(), tc.of.GetName(), types.MergePatchType,
+				[]byte(tc.patch), metav1.PatchOptions{DryRun: dry}, subresources...)
 			return err
 		})
 	}
@@ -294,7 +299,8 @@ func TestInstallKeepsPullSecrets(t *testing.T) {
 		{name: "OfAdministrator", patch: `{"spec":{"packagePullSecrets":[{"name":"b"}]}}`, want: "[map[name:b]]"},
 	} {
 		if step.patch != "" {
-			if _, err := configurations.Patch(t.Context(), name, types.MergePatchType, []byte(step.patch), metav1.PatchOptions{FieldManager: "kubectl-patch"}); err != nil {
+			if _, err := configurations.Patch(t.Context(), name, types.MergePatchType, []byte(step.patch),
+				metav1.PatchOptions{FieldManager: "kubectl-patch"}); err != nil {
 				t.Fatal(err)
 			}
 		}

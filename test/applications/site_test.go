@@ -76,7 +76,8 @@ func (s *site) run(t *testing.T, arguments ...string) (stop func()) {
 
 func (s *site) startProxy(t *testing.T, volume string, chroma *server.Server, flags ...string) (stop func()) {
 	t.Helper()
-	return s.run(t, append([]string{"watch", "--folder=" + volume, "--server=" + chroma.URL, "--proxy=" + s.proxy, "--address=127.0.0.1:0", "--exact-search"}, flags...)...)
+	return s.run(t,
+		append([]string{"watch", "--folder=" + volume, "--server=" + chroma.URL, "--proxy=" + s.proxy, "--address=127.0.0.1:0", "--exact-search"}, flags...)...)
 }
 
 // startPod prepares the volume, and starts the server and the proxy. The overlay is a part of the server's configuration.
@@ -111,7 +112,8 @@ type gateway struct{ host, port, metrics string }
 func (s *site) startGateway(t *testing.T, flags ...string) gateway {
 	t.Helper()
 	address, metrics := server.FreeAddress(t), server.FreeAddress(t)
-	s.run(t, append([]string{"gateway", "--server=" + s.scheme + "://" + s.proxy, "--proxy=" + address, "--address=" + metrics, "--hibernated=127.0.0.1:0"}, flags...)...)
+	s.run(t,
+		append([]string{"gateway", "--server=" + s.scheme + "://" + s.proxy, "--proxy=" + address, "--address=" + metrics, "--hibernated=127.0.0.1:0"}, flags...)...)
 	probe := client.NewVia(s.scheme+"://"+address, s.client)
 	await(t, "the gateway", func() bool { return probe.Heartbeat(t.Context()) == nil })
 	host, port, _ := net.SplitHostPort(address)

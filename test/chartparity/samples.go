@@ -33,7 +33,8 @@ func samples(version chart.Version) []v1alpha1.Chroma {
 			Endpoint: "http://192.0.2.10:9000", Bucket: "chroma-prod", Region: "us-west-2",
 			CredentialsSecret: v1alpha1.SecretReference{Name: "bucket"},
 		}},
-		Frontend: &v1alpha1.Frontend{Component: *of(chart.Frontend), AllowReset: true}, SysDB: of(chart.SysDB), LogService: of(chart.LogService), QueryService: of(chart.QueryService),
+		Frontend: &v1alpha1.Frontend{Component: *of(chart.Frontend), AllowReset: true}, SysDB: of(chart.SysDB),
+		LogService: of(chart.LogService), QueryService: of(chart.QueryService),
 		CompactionService: of(chart.CompactionService), GarbageCollector: of(chart.GarbageCollector),
 		WorkQueue: of(chart.WorkQueue), FnConsumer: of(chart.FnConsumer),
 	})

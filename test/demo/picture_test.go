@@ -97,7 +97,8 @@ func picture(title, text string, width int) string {
 	}
 	var out strings.Builder
 	right, bottom := cellWidth*float64(width)+2*margin, lineHeight*len(lines)+2*margin
-	fmt.Fprintf(&out, "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %.0f %d\" width=\"%.0f\">\n<title>%s</title>\n<style>%s</style>\n", right, bottom, right, escape(title), style)
+	fmt.Fprintf(&out, "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %.0f %d\" width=\"%.0f\">\n<title>%s</title>\n<style>%s</style>\n",
+		right, bottom, right, escape(title), style)
 	fmt.Fprintf(&out, "<rect x=\"0.5\" y=\"0.5\" width=\"%.0f\" height=\"%d\" rx=\"6\"/>\n", right-1, bottom-1)
 	for i, line := range lines {
 		fmt.Fprintf(&out, "<text x=\"%d\" y=\"%d\" textLength=\"%.0f\">%s</text>\n", margin, margin+fontSize+i*lineHeight, cellWidth*float64(len(line)), spans(line))

@@ -56,7 +56,8 @@ func newPod(ctx context.Context, of *cluster, folder string) (*pod, error) {
 		return nil, err
 	}
 	p := &pod{cluster: of, name: "demo", folder: folder, program: program}
-	return p, errors.Join(os.MkdirAll(p.volume(), 0o750), os.WriteFile(p.password(), []byte(repositoryPassword), 0o600), command(ctx, "go", "build", "-o", p.agent(), "./agent").Run())
+	return p, errors.Join(os.MkdirAll(p.volume(), 0o750), os.WriteFile(p.password(), []byte(repositoryPassword), 0o600),
+		command(ctx, "go", "build", "-o", p.agent(), "./agent").Run())
 }
 
 func (p *pod) volume() string      { return filepath.Join(p.folder, chroma.PVCName(p.name)) }
@@ -90,7 +91,8 @@ func (p *pod) start(ctx context.Context) (err error) {
 	if err != nil {
 		return fmt.Errorf("cannot reach the agent: %w", err)
 	}
-	return errors.Join(p.forward("/"+p.name+"-1:"+strconv.Itoa(report.Port)+"/proxy", "http://"+address), p.forward("/http:"+p.name+"-rw:8000/proxy", p.running.URL))
+	return errors.Join(p.forward("/"+p.name+"-1:"+strconv.Itoa(report.Port)+"/proxy", "http://"+address),
+		p.forward("/http:"+p.name+"-rw:8000/proxy", p.running.URL))
 }
 
 // restart the simulated Pod. Its init containers are real from now on.

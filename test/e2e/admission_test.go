@@ -107,7 +107,8 @@ func (s *scene) refuseMemoryAbove(limit string) {
 	})
 	name := s.namespace
 	s.Cleanup(func() {
-		if _, err := s.run(contextOf(s.T), nil, "kubectl", "delete", "--ignore-not-found", "validatingadmissionpolicy,validatingadmissionpolicybinding", name); err != nil {
+		if _, err := s.run(contextOf(s.T), nil, "kubectl", "delete", "--ignore-not-found",
+			"validatingadmissionpolicy,validatingadmissionpolicybinding", name); err != nil {
 			s.Error(err)
 		}
 	})

@@ -79,9 +79,15 @@ var adviceTable = []struct {
 		{reasons: reasons{finding.PVCInUse}, provoke: inTurn(mountInOtherPod, deletePod)},
 		{reasons: reasons{finding.StorageNotShrunk}, provoke: setSpec(`storage: {size: 512Mi}`)},
 		{reasons: reasons{finding.StorageNotGrown}, provoke: setSpec(`storage: {size: 20Gi}`)},
-		{reasons: reasons{finding.NameConflict}, provoke: inTurn(deleteChroma, runKubectl("label pvc demo-1 "+chroma.LabelChroma+"- "+chroma.LabelManagedBy+"-"), applyAgain)},
+		{
+			reasons: reasons{finding.NameConflict},
+			provoke: inTurn(deleteChroma, runKubectl("label pvc demo-1 "+chroma.LabelChroma+"- "+chroma.LabelManagedBy+"-"), applyAgain),
+		},
 		{reasons: reasons{finding.DataMissing}, variant: "AfterEmptyStart", outside: "Only the user knows when the data was lost, so the command lists the backups."},
-		{reasons: reasons{finding.DatabaseDamaged}, variant: "WithoutBackup", outside: "Only the application has the unreadable records. The commands rescue the others."},
+		{
+			reasons: reasons{finding.DatabaseDamaged}, variant: "WithoutBackup",
+			outside: "Only the application has the unreadable records. The commands rescue the others.",
+		},
 		{reasons: reasons{finding.WithoutWAL, finding.BackupNeedsDisk}, outside: "The storage must offer a local or block disk instead of a network file system."},
 		{reasons: reasons{finding.HistoryShortened}, outside: "The storage must enlarge the disk, and only time brings the history back."},
 		{reasons: reasons{finding.Unschedulable}, outside: "The zone of the disk needs a Node. For a disk that is gone, TestDisasterOfNode runs the later command."},
@@ -112,7 +118,10 @@ var adviceTable = []struct {
 		{reasons: reasons{finding.BackupIncomplete}, provoke: inTurn(fillIndex, dropLog, startBackup, waitFor("BackupReady", "BackupIncomplete"), deleteJobs)},
 		{reasons: reasons{finding.IndexDamaged}, provoke: inTurn(fillIndex, saveAll, loseLogAndIndexes, serverRuns)},
 		// This row removes the backups, so it is the last one.
-		{reasons: reasons{finding.HistoryWithoutLog, finding.LogIncomplete}, provoke: inTurn(setSpec(`backup: null, storage: {keepLog: false, history: 48h}`), serverRuns)},
+		{
+			reasons: reasons{finding.HistoryWithoutLog, finding.LogIncomplete},
+			provoke: inTurn(setSpec(`backup: null, storage: {keepLog: false, history: 48h}`), serverRuns),
+		},
 	}},
 	{"Space", singlePatient, []advice{
 		{reasons: reasons{finding.CompactNoSpace}, provoke: inTurn(moveToSmallDisk, requestCompaction, serverRuns), correct: enlargeDisk},
@@ -140,10 +149,16 @@ var adviceTable = []struct {
 		{reasons: reasons{finding.BackupSuspended}, provoke: runKubectl(`patch cronjob demo-backup -p {"spec":{"suspend":true}}`)},
 		{reasons: reasons{finding.BackupNeedsAccount}, provoke: setSpec(`backup: {serviceAccountName: saver}`)},
 		{reasons: reasons{finding.BackupNeedsSecret}, provoke: deleteSecret},
-		{reasons: reasons{finding.BackupFailed}, provoke: inTurn(setPassword("wrong"), startBackup, waitFor("BackupReady", "BackupFailed"), deleteJobs), correct: setPassword(backupPassword)},
+		{
+			reasons: reasons{finding.BackupFailed}, provoke: inTurn(setPassword("wrong"), startBackup, waitFor("BackupReady", "BackupFailed"), deleteJobs),
+			correct: setPassword(backupPassword),
+		},
 		{reasons: reasons{finding.BackupCannotStart}, provoke: inTurn(requestForBackups("900"), startBackup), correct: requestForBackups("10m")},
 		{reasons: reasons{finding.BackupOverdue}, provoke: hangBackup},
-		{reasons: reasons{finding.BackupRepositoryDamaged}, provoke: inTurn(inRepository("echo damaged >"+strangeSnapshot), startBackup), correct: inRepository("rm " + strangeSnapshot)},
+		{
+			reasons: reasons{finding.BackupRepositoryDamaged}, provoke: inTurn(inRepository("echo damaged >"+strangeSnapshot), startBackup),
+			correct: inRepository("rm " + strangeSnapshot),
+		},
 		{reasons: reasons{finding.BackupInvalid}, provoke: setSpec(`backup: {resources: {limits: {ram: 1Gi}}}`), edit: "s/ ram:/ memory:/"},
 		{reasons: reasons{finding.BackupRefused}, provoke: setSpec(`backup: {timeZone: Etc/Nowhere}`), edit: "s/Nowhere$/UTC/"},
 	}},
@@ -157,11 +172,15 @@ var adviceTable = []struct {
 			reasons: reasons{finding.ContinuousDelayed}, provoke: inTurn(saveSteps, writeWithoutStore), correct: restartStore,
 			outside: "The store must answer again, so the command only shows the log.",
 		},
-		{reasons: reasons{finding.ContinuousRefused}, provoke: inTurn(saveSteps, runKubectl("create quota cpu --hard=requests.cpu=2"), requestForBackups("1500m")), edit: "s/cpu: 1500m/cpu: 10m/"},
+		{
+			reasons: reasons{finding.ContinuousRefused}, provoke: inTurn(saveSteps, runKubectl("create quota cpu --hard=requests.cpu=2"), requestForBackups("1500m")),
+			edit: "s/cpu: 1500m/cpu: 10m/",
+		},
 	}},
 	{"Restore", singlePatient, []advice{
 		{
-			reasons: reasons{finding.RestoreBlocked, finding.RestoreFailed}, provoke: inTurn(loseChroma, setPassword("wrong"), applyAgain), correct: setPassword(backupPassword),
+			reasons: reasons{finding.RestoreBlocked, finding.RestoreFailed}, provoke: inTurn(loseChroma, setPassword("wrong"), applyAgain),
+			correct: setPassword(backupPassword),
 			outside: "The store must accept the credentials and return the backup, so the command only shows the log.",
 		},
 		{reasons: reasons{finding.StorageFixed, finding.Unschedulable}, provoke: inTurn(loseChroma, askForHugeVolume, applyAgain), afterwards: applyAgain},
@@ -170,27 +189,47 @@ var adviceTable = []struct {
 			outside: "An administrator must change the quota or the policy.",
 		},
 		{reasons: reasons{finding.RestoreBlocked}, variant: "ByDoubt", provoke: doubtSource},
-		{reasons: reasons{finding.RestoreNeedsAgent}, outside: "The registry must serve the agent, or the administrator's values for the installation must enable it."},
+		{
+			reasons: reasons{finding.RestoreNeedsAgent},
+			outside: "The registry must serve the agent, or the administrator's values for the installation must enable it.",
+		},
 	}},
 	{"Vald", valdPatient, []advice{
 		{reasons: reasons{finding.BackupShrank}, provoke: loseMostRecords},
 		{reasons: reasons{finding.AgentLostIndex}, provoke: inTurn(saveAll, emptyAgent)},
 		{reasons: reasons{finding.RestoreIncomplete}, provoke: inTurn(saveAll, failRestoreOfVectors), correct: setPassword(backupPassword)},
 		{reasons: reasons{finding.BackupCannotReachVald}, provoke: setOverlay(`agent: {serviceType: NodePort}`), edit: "/serviceType: NodePort$/d"},
-		{reasons: reasons{finding.NeverSaved}, provoke: setOverlay(`agent: {ngt: {auto_index_duration_limit: -1h}}, manager: {index: {indexer: {auto_index_duration_limit: -1h, auto_index_length: 100}}}`), edit: "s/: -1h$/: 2s/"},
-		{reasons: reasons{finding.AgentStartedEmpty}, outside: "Without a backup, only the application has the vectors. TestValdLossUnderWrites then runs the command."},
+		{
+			reasons: reasons{finding.NeverSaved},
+			provoke: setOverlay(
+				`agent: {ngt: {auto_index_duration_limit: -1h}}, manager: {index: {indexer: {auto_index_duration_limit: -1h, auto_index_length: 100}}}`),
+			edit: "s/: -1h$/: 2s/",
+		},
+		{
+			reasons: reasons{finding.AgentStartedEmpty},
+			outside: "Without a backup, only the application has the vectors. TestValdLossUnderWrites then runs the command.",
+		},
 		{reasons: reasons{finding.BackupNeedsLocalVald}, outside: "The backups need an installation in the other cluster, where Vald runs."},
 		{reasons: reasons{finding.ReplicasNotAdded}, outside: "The application must stop its writes. TestValdMoreReplicas runs the commands of this event."},
 		{reasons: reasons{finding.VolumeTooSmall}, outside: "The storage must enlarge the disks."},
-		{reasons: reasons{finding.IndexNotRecorded}, outside: "Only the user knows the earlier dimension. TestValdIndexSettings shows that the warning ends when the agents run."},
+		{
+			reasons: reasons{finding.IndexNotRecorded},
+			outside: "Only the user knows the earlier dimension. TestValdIndexSettings shows that the warning ends when the agents run.",
+		},
 	}},
 	{"ValdVolumes", valdPatient, []advice{
 		{reasons: reasons{finding.VolumeSizeKept}, provoke: setOverlay(`agent: {persistentVolume: {size: 9Gi}}`), edit: "s/size: 9Gi$/size: 2Gi/"},
 		{reasons: reasons{finding.PVCHasOtherIndex}, provoke: recreateWithOtherDimension, edit: "s/dimension: 64$/dimension: 128/"},
 	}},
 	{"ValdInMemory", patientInMemory, []advice{
-		{reasons: reasons{finding.OnlyInMemory}, outside: "Agents with volumes start empty, so the application must insert the vectors again. TestValdVolumes adds the volumes."},
-		{reasons: reasons{finding.AgentHasOtherIndex}, provoke: setSpec(`vectorEngine: {vald: {agent: {ngt: {dimension: 64}}}}`), edit: "s/dimension: 64$/dimension: 128/"},
+		{
+			reasons: reasons{finding.OnlyInMemory},
+			outside: "Agents with volumes start empty, so the application must insert the vectors again. TestValdVolumes adds the volumes.",
+		},
+		{
+			reasons: reasons{finding.AgentHasOtherIndex}, provoke: setSpec(`vectorEngine: {vald: {agent: {ngt: {dimension: 64}}}}`),
+			edit: "s/dimension: 64$/dimension: 128/",
+		},
 	}},
 	{groupOfAgent, singlePatient, []advice{
 		{reasons: reasons{finding.CompactUnsupported}, provoke: inTurn(disableAgent, requestCompaction, waitFor("Compacted", "CompactUnsupported"), enableAgent)},

@@ -264,7 +264,8 @@ func (s *scene) resume(name string) {
 // folderOf a Chroma's volume, or, without a name, of a volume that no PVC uses.
 func (s *scene) folderOf(name string) string {
 	s.Helper()
-	volumes := strings.Fields(s.kubectl("get", "pv", "-o", `jsonpath={range .items[?(@.status.phase!="Released")]}{.metadata.name}={.spec.claimRef.namespace}/{.spec.claimRef.name}{"\n"}{end}`))
+	volumes := strings.Fields(s.kubectl("get", "pv", "-o",
+		`jsonpath={range .items[?(@.status.phase!="Released")]}{.metadata.name}={.spec.claimRef.namespace}/{.spec.claimRef.name}{"\n"}{end}`))
 	for _, line := range volumes {
 		volume, pvc, _ := strings.Cut(line, "=")
 		if name == "" && pvc == "/" && strings.HasPrefix(volume, s.unique) || name != "" && pvc == s.namespace+"/"+chroma.PVCName(name) {

@@ -184,7 +184,8 @@ func (s *scene) setFunction(version string) {
 		s.Fatalf("cannot find the one function: %v", err)
 	}
 	name := list.Items[0].GetName()
-	if _, err := s.run(ctx, nil, "kubectl", "patch", "function.pkg.crossplane.io", name, "--type=merge", "-p", `{"spec":{"package":"`+cluster.Registry+`/function-chroma:`+version+`"}}`); err != nil {
+	if _, err := s.run(ctx, nil, "kubectl", "patch", "function.pkg.crossplane.io", name, "--type=merge", "-p",
+		`{"spec":{"package":"`+cluster.Registry+`/function-chroma:`+version+`"}}`); err != nil {
 		s.Fatal(err)
 	}
 	err = s.until(ctx, "function "+version, 2*time.Minute, func(context.Context) (string, bool) {

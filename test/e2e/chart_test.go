@@ -62,7 +62,8 @@ func (s *scene) installedObjects() string {
 	return s.kubectl("get", "-A", "-l", "app.kubernetes.io/name=function-chroma", "-o",
 		`jsonpath={range .items[?(@.metadata.uid)]}{.kind} {.metadata.name} {.metadata.uid} {.metadata.deletionTimestamp}{"\n"}{end}`,
 		"functions.pkg.crossplane.io,configurations,deploymentruntimeconfigs,imageconfigs,managedresourceactivationpolicies,clusterproviderconfigs,"+
-			"validatingadmissionpolicies,validatingadmissionpolicybindings,clusterroles,clusterrolebindings,serviceaccounts,secrets,networkpolicies,poddisruptionbudgets")
+			"validatingadmissionpolicies,validatingadmissionpolicybindings,clusterroles,clusterrolebindings,"+
+			"serviceaccounts,secrets,networkpolicies,poddisruptionbudgets")
 }
 
 // checkNeighbour has its settings, and its Object still writes. The first releases overwrite these settings, so the tests of this file
@@ -92,7 +93,8 @@ func TestChart(t *testing.T) {
 	s.checkNeighbour()
 
 	t.Log("The Objects of Chromas cannot delete a PVC")
-	output, _ := s.tryKubectl("delete", "pvc", chroma.PVCName("demo"), "--dry-run=server", "--as=system:serviceaccount:"+crossplaneNamespace+":function-chroma-objects")
+	output, _ := s.tryKubectl("delete", "pvc", chroma.PVCName("demo"), "--dry-run=server",
+		"--as=system:serviceaccount:"+crossplaneNamespace+":function-chroma-objects")
 	s.says(output, "cannot delete PVCs")
 
 	t.Log("Only the objects of an earlier release are protected from pruning")

@@ -30,7 +30,8 @@ func (s *scene) waitEffective(name string, want chroma.PVCDeletionPolicy) {
 func (s *scene) waitGone(name string) {
 	s.Helper()
 	s.waitState(name+" gone", 90*time.Second, func() (string, bool) {
-		seen, err := s.tryKubectl("get", "chromas,objects.kubernetes.m.crossplane.io,pods,configmaps,services", "-l", chroma.LabelChroma+"="+name, "--ignore-not-found", "-o", "name")
+		seen, err := s.tryKubectl("get", "chromas,objects.kubernetes.m.crossplane.io,pods,configmaps,services",
+			"-l", chroma.LabelChroma+"="+name, "--ignore-not-found", "-o", "name")
 		return seen, err == nil && strings.TrimSpace(seen) == "" && s.chroma(name) == nil
 	})
 }

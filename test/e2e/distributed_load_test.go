@@ -127,7 +127,8 @@ func (in *installation) loseCompactor() {
 func (in *installation) sizeCompactor() {
 	limits, err := json.Marshal(in.readValues("examples/distributed.yaml").At("spec.distributed.compactionService.resources.limits"))
 	in.must(err)
-	in.kubectl("patch", "chroma/demo", "--type=merge", "-p", fmt.Sprintf(`{"spec": {"distributed": {"compactionService": {"resources": {"limits": %s}}}}}`, limits))
+	in.kubectl("patch", "chroma/demo", "--type=merge", "-p",
+		fmt.Sprintf(`{"spec": {"distributed": {"compactionService": {"resources": {"limits": %s}}}}}`, limits))
 	in.waitSettled(5 * time.Minute)
 }
 

@@ -84,7 +84,8 @@ func TestDistributed(t *testing.T) {
 			t.Errorf("the condition %s contains a credential: %s", condition, message)
 		}
 	}
-	if made := s.kubectl("get", "serviceaccounts,jobs,deployments,statefulsets,memberlists", "-l", chroma.LabelChroma+"=demo", "-o", "name"); strings.TrimSpace(made) != "" {
+	if made := s.kubectl("get", "serviceaccounts,jobs,deployments,statefulsets,memberlists",
+		"-l", chroma.LabelChroma+"=demo", "-o", "name"); strings.TrimSpace(made) != "" {
 		t.Errorf("objects were created before the checks passed:\n%s", made)
 	}
 
@@ -97,7 +98,8 @@ func TestDistributed(t *testing.T) {
 	s.logf("TestDistributed: from good checks to Ready %.0f s", time.Since(began).Seconds())
 	s.checkOrder(began, versions[0])
 	s.waitMembers(map[string]int32{chart.LogService: 1, chart.QueryService: 2, chart.CompactionService: 2, chart.GarbageCollector: 1})
-	if revisions, err := s.query("sysdb", "SELECT version FROM atlas_schema_revisions.atlas_schema_revisions"); err != nil || !slices.Equal(revisions, []string{versions[0].Migration.Latest}) {
+	if revisions, err := s.query("sysdb", "SELECT version FROM atlas_schema_revisions.atlas_schema_revisions"); err != nil ||
+		!slices.Equal(revisions, []string{versions[0].Migration.Latest}) {
 		t.Errorf("the migration wrote %v: %v", revisions, err)
 	}
 	s.checkNoSecrets()

@@ -21,7 +21,8 @@ func TestFleet(t *testing.T) {
 	}
 	s.write("b")
 	apply := func(code int, version string) string {
-		return s.chromaCommand(code, "upgrade", "apply", "-l", "tier=test", "--image", version, "--parallel", "2", "--check-registry=false", "--timeout", "2m", "--yes")
+		return s.chromaCommand(code, "upgrade", "apply", "-l", "tier=test", "--image", version, "--parallel",
+			"2", "--check-registry=false", "--timeout", "2m", "--yes")
 	}
 	untouched := func(name string) {
 		if got := s.chroma(name).Spec.Image; got != image("1.5.0") {

@@ -327,7 +327,9 @@ func syncChart(t *testing.T) {
 
 	s.kubectl("delete", "chroma", "demo")
 	application := []string{"application.argoproj.io/" + s.namespace, "-n", argo.namespace}
-	s.kubectl(append([]string{"patch", "--type=json", "-p", `[{"op": "add", "path": "/metadata/finalizers/-", "value": "resources-finalizer.argocd.argoproj.io"}]`}, application...)...)
+	s.kubectl(append([]string{
+		"patch", "--type=json", "-p", `[{"op": "add", "path": "/metadata/finalizers/-", "value": "resources-finalizer.argocd.argoproj.io"}]`,
+	}, application...)...)
 	s.kubectl(append([]string{"delete", "--timeout=5m"}, application...)...)
 	s.waitState("everything removed", patience, func() (string, bool) {
 		seen := s.installedObjects()

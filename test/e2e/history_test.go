@@ -55,7 +55,9 @@ func bookOf(i int) book {
 	if isDraft(i) {
 		text = draftText
 	}
-	return book{Document: fmt.Sprintf("%s book %d.", text, i), Metadata: map[string]any{"state": text, "page": json.Number(strconv.Itoa(i))}, Embedding: embedding(i)}
+	return book{
+		Document: fmt.Sprintf("%s book %d.", text, i), Metadata: map[string]any{"state": text, "page": json.Number(strconv.Itoa(i))}, Embedding: embedding(i),
+	}
 }
 
 // TestHistory finds and undoes a mistake with the plugin. Then it shortens the history, and erases the deleted records.

@@ -197,7 +197,9 @@ func (e *environment) pushPackages(ctx context.Context, registry string) error {
 		return err
 	}
 	crossplane := filepath.Join(e.binaries, "crossplane")
-	arguments := []string{"-root", e.root, "-crossplane", crossplane, "-output", filepath.Join(folder, "dist"), "-version", release, "-registry", registry, "-native"}
+	arguments := []string{
+		"-root", e.root, "-crossplane", crossplane, "-output", filepath.Join(folder, "dist"), "-version", release, "-registry", registry, "-native",
+	}
 	if output, err := exec.CommandContext(ctx, builder, arguments...).CombinedOutput(); err != nil {
 		return fmt.Errorf("cannot build the packages: %w: %s", err, output)
 	}

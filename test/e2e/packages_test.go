@@ -96,14 +96,16 @@ func (s *scene) pushOlderConfiguration() {
 	for name, content := range map[string][]byte{
 		"definition.yaml":  older,
 		"composition.yaml": composition,
-		"crossplane.yaml":  []byte("apiVersion: meta.pkg.crossplane.io/v1\nkind: Configuration\nmetadata: {name: configuration-chroma}\nspec: {crossplane: {version: '>=v2.3.0'}}\n"),
+		"crossplane.yaml": []byte("apiVersion: meta.pkg.crossplane.io/v1\nkind: Configuration\n" +
+			"metadata: {name: configuration-chroma}\nspec: {crossplane: {version: '>=v2.3.0'}}\n"),
 	} {
 		if err := os.WriteFile(filepath.Join(folder, name), content, 0o600); err != nil {
 			s.Fatal(err)
 		}
 	}
 	crossplane, file := filepath.Join(s.binaries, "crossplane"), filepath.Join(s.TempDir(), "older.xpkg")
-	output, err := exec.CommandContext(s.Context(), crossplane, "xpkg", "build", "--package-root="+folder, "--examples-root="+filepath.Join(folder, "none"), "--package-file="+file).CombinedOutput()
+	output, err := exec.CommandContext(s.Context(), crossplane, "xpkg", "build", "--package-root="+folder,
+		"--examples-root="+filepath.Join(folder, "none"), "--package-file="+file).CombinedOutput()
 	if err != nil {
 		s.Fatalf("cannot build a package: %v: %s", err, output)
 	}

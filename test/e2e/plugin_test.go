@@ -198,7 +198,8 @@ func TestInstall(t *testing.T) {
 		if err != nil {
 			t.Error(err)
 		}
-		s.says(output, "clusterrole.rbac.authorization.k8s.io/function-chroma:crossplane", "validatingadmissionpolicy", "configuration.pkg.crossplane.io/configuration-chroma", "deploymentruntimeconfig")
+		s.says(output, "clusterrole.rbac.authorization.k8s.io/function-chroma:crossplane",
+			"validatingadmissionpolicy", "configuration.pkg.crossplane.io/configuration-chroma", "deploymentruntimeconfig")
 	}
 }
 

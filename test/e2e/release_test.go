@@ -291,7 +291,8 @@ func (s *upgrade) waitReconciled() {
 	s.kubectl("annotate", "chromas,valdoperatorreleases", "--all", "upgraded=true")
 	s.wait("today's status", 2*patience, func() (string, bool) {
 		seen := s.kubectl("get", "chroma/single", "chroma/lost", "chroma/demo", "valdoperatorrelease/delivered", "-o",
-			`jsonpath={range .items[*]}{.status.conditions[?(@.type=="Synced")].status} {.status.pvcUID}{.status.migratedVersion}{.status.clusters[0].providerConfig} {.status.claimUID}{"\n"}{end}`)
+			`jsonpath={range .items[*]}{.status.conditions[?(@.type=="Synced")].status} `+
+				`{.status.pvcUID}{.status.migratedVersion}{.status.clusters[0].providerConfig} {.status.claimUID}{"\n"}{end}`)
 		pvc := s.pvc("single").UID
 		return seen, seen == fmt.Sprintf("True %s \nTrue %s \nTrue %s \nTrue here \n", pvc, s.lostPVC, distributed.Versions()[0].Commit)
 	})

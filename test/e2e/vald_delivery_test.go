@@ -98,7 +98,8 @@ func TestValdDelivery(t *testing.T) {
 	s.kubectl("annotate", "objects.kubernetes.m.crossplane.io", tokyo+".there", "test=stopped", "--overwrite")
 	s.waitConditionOf(kindObject, tokyo+".there", "Synced", "False", "ReconcileError")
 	s.confirmSwitch("tokyo (there)")
-	if message := s.waitConditionOf(kindValdOperatorRelease, "search", "SwitchPending", "True", "OldClusterUnreachable"); !strings.Contains(message, "tokyo (there)") {
+	if message := s.waitConditionOf(kindValdOperatorRelease, "search", "SwitchPending", "True",
+		"OldClusterUnreachable"); !strings.Contains(message, "tokyo (there)") {
 		t.Errorf("the condition does not name the old cluster: %s", message)
 	}
 	s.startOtherCluster()

@@ -46,7 +46,8 @@ func TestPluginVald(t *testing.T) {
 	setStandby(search, true, taiwan, valdv1.Cluster{Name: "seoul"})
 	s.apply(search)
 	s.waitConditionOf(kindValdOperatorRelease, "search", "WaitingClusterCreate", "Unknown", "Pending")
-	s.says(s.chromaCommand(unhealthy, "status", "vor/search"), "waiting for cluster", "seoul", "no id yet", "kubectl edit valdoperatorrelease search -n "+s.namespace)
+	s.says(s.chromaCommand(unhealthy, "status", "vor/search"), "waiting for cluster", "seoul",
+		"no id yet", "kubectl edit valdoperatorrelease search -n "+s.namespace)
 	s.says(s.chromaCommand(fine, "explain", "vor/search"), "Pending")
 
 	t.Log("A missing id")

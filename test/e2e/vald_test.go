@@ -79,7 +79,8 @@ func TestVald(t *testing.T) {
 	setStandby(search, true, valdv1.Cluster{Name: "taiwan"})
 	s.apply(search)
 	s.waitVald("search", valdv1.PhaseCompleted, release("tokyo"), release("osaka"), release("taiwan"))
-	if message := s.waitConditionOf(kindValdOperatorRelease, "search", "WaitingClusterCreate", "True", "Succeeded"); !strings.Contains(message, "taiwan (gke-taiwan-1)") {
+	if message := s.waitConditionOf(kindValdOperatorRelease, "search", "WaitingClusterCreate", "True",
+		"Succeeded"); !strings.Contains(message, "taiwan (gke-taiwan-1)") {
 		t.Errorf("the condition does not name the cluster without an id: %s", message)
 	}
 	after, err := s.get(t.Context(), kindValdRelease, s.namespace, release("taiwan"))
@@ -107,7 +108,8 @@ func TestVald(t *testing.T) {
 	if err != nil || foreign == nil {
 		t.Fatalf("the ValdRelease of another user is gone: %v", err)
 	}
-	if got, _, _ := unstructured.NestedFieldNoCopy(foreign.Object, "spec", "agent", "ngt", "dimension"); fmt.Sprint(got) != "4" || len(foreign.GetOwnerReferences()) > 0 {
+	if got, _, _ := unstructured.NestedFieldNoCopy(foreign.Object, "spec", "agent", "ngt", "dimension"); fmt.Sprint(got) != "4" ||
+		len(foreign.GetOwnerReferences()) > 0 {
 		t.Errorf("the ValdRelease of another user was taken over: dimension %v, owners %v", got, foreign.GetOwnerReferences())
 	}
 	s.deleteValds()
@@ -153,7 +155,8 @@ func (s *scene) waitNoValdReleases() {
 func (s *scene) waitVald(name string, phase valdv1.Phase, releases ...string) {
 	s.Helper()
 	slices.Sort(releases)
-	s.waitState(fmt.Sprintf("%s %s with %d ValdReleases", name, phase, len(releases)), 2*patience, func() (string, bool) { // The function and the provider each reconcile once a minute.
+	s.waitState(fmt.Sprintf("%s %s with %d ValdReleases", name, phase, len(releases)), 2*patience, func() (string, bool) {
+		// The function and the provider each reconcile once a minute.
 		vor := read[valdv1.ValdOperatorRelease](s, kindValdOperatorRelease, name)
 		list, err := s.client.Resource(kindValdRelease.resource).Namespace(s.namespace).List(s.Context(), listAll)
 		if err != nil || vor == nil {

@@ -34,7 +34,8 @@ func TestPluginClaimVariant(t *testing.T) {
 	t.Log("Upgrading")
 	s.says(s.chromaCommand(fine, "upgrade", "check", "demo", "--image", image("1.5.9")), "allowed", "1.5.9")
 	s.says(s.chromaCommand(refused, "upgrade", "check", "demo", "--image", image("1.1.1")), "DowngradeChangesFormat")
-	s.says(s.chromaCommand(fine, "upgrade", "plan", "demo", "--image", image("1.5.9"), "--trace"), "There is no server for", "changes", "Pod "+s.namespace+"/"+chroma.PodName("demo"))
+	s.says(s.chromaCommand(fine, "upgrade", "plan", "demo", "--image", image("1.5.9"), "--trace"),
+		"There is no server for", "changes", "Pod "+s.namespace+"/"+chroma.PodName("demo"))
 	s.says(s.chromaCommand(fine, "upgrade", "apply", "demo", "--image", image("1.5.9"), "--wait", "--yes"), "demo  Ready", "1.5.9")
 	s.settledNow("demo", "1.5.9")
 	s.verify("demo")

@@ -139,7 +139,9 @@ func newFlux(t *testing.T) flux {
 	}
 	out := flux{}
 	for _, check := range kustomization.Spec.HealthCheckExprs {
-		out[check.GroupVersionKind().GroupKind()] = []expression{compile(check.InProgress, progressing), compile(check.Failed, degraded), compile(check.Current, healthy)}
+		out[check.GroupVersionKind().GroupKind()] = []expression{
+			compile(check.InProgress, progressing), compile(check.Failed, degraded), compile(check.Current, healthy),
+		}
 	}
 	return out
 }

@@ -155,7 +155,8 @@ var finishedWrites = regexp.MustCompile(`^The agent finished the last writes to 
 
 // promises says whether a status tells users that no record is lost, and that none can be.
 func promises(status v1alpha1.VolumeStatus) bool {
-	return finishedWrites.ReplaceAllString(status.Message, "") == "" && slices.Contains([]v1alpha1.VolumeState{v1alpha1.VolumeEmpty, v1alpha1.VolumeIntact, v1alpha1.VolumeIndexRebuilt}, status.State)
+	return finishedWrites.ReplaceAllString(status.Message, "") == "" &&
+		slices.Contains([]v1alpha1.VolumeState{v1alpha1.VolumeEmpty, v1alpha1.VolumeIntact, v1alpha1.VolumeIndexRebuilt}, status.State)
 }
 
 // adopt begins with a folder of Chroma 0.x.

@@ -143,7 +143,8 @@ func migrated(statements string) func(n *tenants) *served {
 
 // rebuilt is the migration with which Chroma changes a table.
 func rebuilt(table, columns string) string {
-	return fmt.Sprintf(`CREATE TABLE later (%[2]s); INSERT INTO later SELECT * FROM %[1]s; DROP TABLE %[1]s; ALTER TABLE later RENAME TO %[1]s`, table, columns) //nolint:unqueryvet // It copies all columns.
+	//nolint:unqueryvet // It copies all columns.
+	return fmt.Sprintf(`CREATE TABLE later (%[2]s); INSERT INTO later SELECT * FROM %[1]s; DROP TABLE %[1]s; ALTER TABLE later RENAME TO %[1]s`, table, columns)
 }
 
 func TestChromaAloneLeaksLists(t *testing.T) {

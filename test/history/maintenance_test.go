@@ -105,7 +105,8 @@ func (h *history) maintain(random *rand.Rand) (edited bool) {
 			deleteEntries(h.t, random, h.folder)
 		case "chops":
 			command := pick(random, "wal clean", "wal clean", "wal clean", "wal config --purge=auto", "wal config --purge=off", "db clean", "fts rebuild")
-			if level.Includes(level.All) && !h.foreign && (command != "fts rebuild" || h.version == server.OpsVersion) { // Its installation is slow, and it knows only Chroma.
+			if level.Includes(level.All) && !h.foreign && (command != "fts rebuild" || h.version == server.OpsVersion) {
+				// Its installation is slow, and it knows only Chroma.
 				h.t.Log("chops", command)
 				chops(h.t, h.folder, command)
 				edited = edited || strings.HasSuffix(command, "auto")

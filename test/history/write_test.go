@@ -87,7 +87,8 @@ func (w *writer) create() {
 		must(w.t, w.chroma.Call(w.t.Context(), http.MethodPost, "/tenants", map[string]string{"name": tenant}, nil))
 		must(w.t, w.chroma.Call(w.t.Context(), http.MethodPost, "/tenants/"+tenant+"/databases", map[string]string{"name": database}, nil))
 	}
-	space, links, ef, threshold := pick(w.Rand, "l2", "cosine", "ip"), pick(w.Rand, 16, 16, 8, 48), pick(w.Rand, 100, 100, 40, 200), pick(w.Rand, 5, 30, 100, 100, 1000)
+	space, links, ef, threshold := pick(w.Rand, "l2", "cosine", "ip"), pick(w.Rand, 16, 16, 8, 48),
+		pick(w.Rand, 100, 100, 40, 200), pick(w.Rand, 5, 30, 100, 100, 1000)
 	collection := client.Collection{Name: fmt.Sprint("collection-", w.names)}
 	if w.oneIn(3) { // As clients of 0.x do.
 		collection.Metadata = map[string]any{"hnsw:space": space, "hnsw:M": links, "hnsw:construction_ef": ef, "hnsw:sync_threshold": threshold}

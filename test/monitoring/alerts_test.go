@@ -85,7 +85,8 @@ func TestEachAlertHasTestAndRunbook(t *testing.T) {
 		if !strings.Contains(tests, "- name: "+rule.Alert+"\n") {
 			t.Errorf("testdata/alerts.yaml has no test of %s", rule.Alert)
 		}
-		if !strings.Contains(page, "\n### "+rule.Alert+"\n") || !strings.HasSuffix(rule.Annotations["runbook_url"], "/docs/guides/monitoring.md#"+strings.ToLower(rule.Alert)) {
+		if !strings.Contains(page, "\n### "+rule.Alert+"\n") ||
+			!strings.HasSuffix(rule.Annotations["runbook_url"], "/docs/guides/monitoring.md#"+strings.ToLower(rule.Alert)) {
 			t.Errorf("docs/guides/monitoring.md has no section for %s, or the alert does not link to it", rule.Alert)
 		}
 		if !strings.Contains(rule.Annotations["description"], ": kubectl ") {

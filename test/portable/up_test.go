@@ -111,7 +111,9 @@ func TestUpWithDocker(t *testing.T) {
 			all(`\[plugins."io.containerd.grpc.v1.cri".registry\]\s+config_path = "(.*)"`, strings.Join(config.ContainerdConfigPatches, "\n")),
 		},
 		"ChartHasATestedVersion": {
-			all(`crossplane/crossplane/v2 v(\S+)`, read(t, root(t), "test/support/tools/crossplane-2.4/go.mod")), all(`helm .* crossplane crossplane .*--version (\S+)`, calls), //nolint:dupword // The release and its chart have the same name.
+			//nolint:dupword // The release and its chart have the same name.
+			all(`crossplane/crossplane/v2 v(\S+)`, read(t, root(t), "test/support/tools/crossplane-2.4/go.mod")),
+			all(`helm .* crossplane crossplane .*--version (\S+)`, calls),
 		},
 		"OnlyNeededToolsAreBuilt": {[]string{"helm", "crossplane"}, all(`go build .* -o \S+/\.([a-z-]+)\.`, calls)},
 	}

@@ -183,7 +183,9 @@ func typeText(of types.Type) string {
 }
 
 // Kubernetes has moved the types of definitions. Programs can keep the old path, because it has aliases.
-var _ func(*extv1.CustomResourceDefinition, *extv1.JSON) = func(*aliases.CustomResourceDefinition, *aliases.JSON) {} //nolint:govet,staticcheck // This proves it.
+//
+//nolint:govet,staticcheck // This proves it.
+var _ func(*extv1.CustomResourceDefinition, *extv1.JSON) = func(*aliases.CustomResourceDefinition, *aliases.JSON) {}
 
 // shortPath of a package, as the releases wrote it.
 func shortPath(of *types.Package) string {

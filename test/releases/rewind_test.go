@@ -91,7 +91,8 @@ func wantEarlierTime(t *testing.T, pod, job agent, adopted bool, stored data, th
 	}
 	message, err = now.withRepository(ctx, stored.repository(), "restore", "--folder="+volume, "--of=past", "--at="+at)
 	must(t, err)
-	if want := fmt.Sprintf(`"empty" in the backup %.8s`, first.Snapshot); !strings.Contains(string(message), want) || strings.Contains(string(message), "Warning") {
+	if want := fmt.Sprintf(`"empty" in the backup %.8s`, first.Snapshot); !strings.Contains(string(message), want) ||
+		strings.Contains(string(message), "Warning") {
 		t.Errorf("want %q and no warning, got %s", want, message)
 	}
 	wantRewound(t, now, volume, then.Version, want)

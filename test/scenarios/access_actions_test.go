@@ -51,7 +51,8 @@ func (r *run) controlAccess(c *choice) bool {
 
 // needsRestart tells whether Crossplane has lost the Pod, or the server has no agent, and only a restart tries the agent again.
 func (r *run) needsRestart() bool {
-	return r.because(finding.ServerReady) == finding.PVCInUse || r.because(finding.UpgradeBlocked) == finding.AccessNeedsAgent && strings.Contains(r.message(finding.UpgradeBlocked), "The next restart")
+	return r.because(finding.ServerReady) == finding.PVCInUse || r.because(finding.UpgradeBlocked) == finding.AccessNeedsAgent &&
+		strings.Contains(r.message(finding.UpgradeBlocked), "The next restart")
 }
 
 // checkAccess is rule 13: with spec.access, no new server is open to everyone.

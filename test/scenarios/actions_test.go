@@ -199,7 +199,8 @@ func (r *run) downgrade(*choice) bool {
 	r.spec.Spec.Image = list[at-1]
 	_, version, _ := strings.Cut(list[at-1], ":")
 	for key, value := range map[string]string{
-		chroma.AnnotationAllowDowngrade: chroma.AnnotationTrue, chroma.AnnotationAllowProductChange: chroma.AnnotationTrue, chroma.AnnotationAllowFormatDowngrade: version,
+		chroma.AnnotationAllowDowngrade: chroma.AnnotationTrue, chroma.AnnotationAllowProductChange: chroma.AnnotationTrue,
+		chroma.AnnotationAllowFormatDowngrade: version,
 	} {
 		if r.Annotate(kindChroma, namespace, "demo", key, value) != nil {
 			return false

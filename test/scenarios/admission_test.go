@@ -27,7 +27,8 @@ func TestPredictedRefusalKeepsRunningPod(t *testing.T) {
 		says   []string
 	}{
 		"Quota": {memoryQuota, "2Gi", []string{
-			"exceeded quota: memory, requested: limits.memory=2Gi, used: limits.memory=0, limited: limits.memory=1Gi", "kubectl describe resourcequota/memory -n default",
+			"exceeded quota: memory, requested: limits.memory=2Gi, used: limits.memory=0, limited: limits.memory=1Gi",
+			"kubectl describe resourcequota/memory -n default",
 		}},
 		"QuotaWithoutLimit": {memoryQuota, "", []string{"must specify limits.memory for: chroma"}},
 		"LimitRange": {memoryRange, "2Gi", []string{

@@ -98,7 +98,8 @@ func TestXChromaWithoutClaim(t *testing.T) {
 		"spec": map[string]any{"image": image159, "storage": map[string]any{"size": "10Gi"}},
 	}})
 	w.settle()
-	if status, because, _ := simulator.Condition(w.Get(kind, "", "demo"), string(finding.ServerReady)); status != "False" || because != string(finding.ClaimRequired) {
+	if status, because, _ := simulator.Condition(w.Get(kind, "", "demo"), string(finding.ServerReady)); status != "False" ||
+		because != string(finding.ClaimRequired) {
 		t.Errorf("ServerReady: want False %s, got %s %s", finding.ClaimRequired, status, because)
 	}
 	for _, o := range w.Objects() {

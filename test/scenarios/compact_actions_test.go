@@ -32,7 +32,8 @@ func (o *oracle) restartsToCompact(pod *unstructured.Unstructured) bool {
 		return false
 	}
 	if o.compactRestarts[request] {
-		o.violateUnlessf(excuseStalePod, o.seen.isStale(kindPod), ruleCompactOnce, "Pod %s was the second one to be stopped for the request %s", pod.GetUID(), request)
+		o.violateUnlessf(excuseStalePod, o.seen.isStale(kindPod), ruleCompactOnce, "Pod %s was the second one to be stopped for the request %s",
+			pod.GetUID(), request)
 	}
 	o.compactRestarts[request] = true
 	return true

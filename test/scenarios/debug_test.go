@@ -19,15 +19,20 @@ func (r *run) debug(c store.Change) {
 	switch c.Key.GVK.Kind {
 	case "PersistentVolumeClaim":
 		a := c.After.GetAnnotations()
-		fmt.Fprintf(os.Stderr, "%s %s %s PVC: record %s versions %s last %s ahead %q unknown %q recovery %s\n", at, c.Actor, c.Outcome, a[chroma.AnnotationDataRecord], a[chroma.AnnotationDataVersions], a[chroma.AnnotationDataProduct], a[chroma.AnnotationDataAhead], a[chroma.AnnotationDataVersionUnknown], a[chroma.AnnotationRecoveryImage])
+		fmt.Fprintf(os.Stderr, "%s %s %s PVC: record %s versions %s last %s ahead %q unknown %q recovery %s\n",
+			at, c.Actor, c.Outcome, a[chroma.AnnotationDataRecord], a[chroma.AnnotationDataVersions], a[chroma.AnnotationDataProduct],
+			a[chroma.AnnotationDataAhead], a[chroma.AnnotationDataVersionUnknown], a[chroma.AnnotationRecoveryImage])
 	case "Pod":
 		pod := decode[podLike](r.t, c.After)
 		if len(pod.Spec.Containers) > 0 {
-			fmt.Fprintf(os.Stderr, "%s %s %s pod %s: image %s wanted %s memory %s\n", at, c.Actor, c.Outcome, c.After.GetUID(), pod.Spec.Containers[0].Image, c.After.GetAnnotations()[chroma.AnnotationWantedImage], pod.Spec.Containers[0].Resources.Limits.Memory())
+			fmt.Fprintf(os.Stderr, "%s %s %s pod %s: image %s wanted %s memory %s\n", at, c.Actor, c.Outcome, c.After.GetUID(), pod.Spec.Containers[0].Image,
+				c.After.GetAnnotations()[chroma.AnnotationWantedImage], pod.Spec.Containers[0].Resources.Limits.Memory())
 		}
 	case kindChroma.Kind:
 		of := decode[chroma.Chroma](r.t, c.After)
-		fmt.Fprintf(os.Stderr, "%s %s %s chroma %s: spec %s record %s versions %v last %s ahead %v unknown %s recovery %s volume %+v\n", at, c.Actor, c.Outcome, c.After.GetUID(), of.Spec.Image, of.Status.DataRecord, of.Status.DataVersions, of.Status.DataProduct, of.Status.DataAhead, of.Status.DataVersionUnknownIncident, of.Status.RecoveryImage, of.Status.Volume)
+		fmt.Fprintf(os.Stderr, "%s %s %s chroma %s: spec %s record %s versions %v last %s ahead %v unknown %s recovery %s volume %+v\n",
+			at, c.Actor, c.Outcome, c.After.GetUID(), of.Spec.Image, of.Status.DataRecord, of.Status.DataVersions, of.Status.DataProduct,
+			of.Status.DataAhead, of.Status.DataVersionUnknownIncident, of.Status.RecoveryImage, of.Status.Volume)
 	}
 }
 

@@ -47,7 +47,9 @@ func (o *oracle) noteRequest() {
 		}
 	}
 	version, _ := versionOf(o.seen.image)
-	h.add(&fact{kind: factRequested, at: o.w.Now(), version: version, container: container{image: o.seen.image}, requester: o.seen.xr, permissions: o.seen.permissions})
+	h.add(&fact{
+		kind: factRequested, at: o.w.Now(), version: version, container: container{image: o.seen.image}, requester: o.seen.xr, permissions: o.seen.permissions,
+	})
 }
 
 // noteFailedReconciliation, which has not written the function's status. If it has found a Pod refused, the function cannot tell that an

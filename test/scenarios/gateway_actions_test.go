@@ -82,7 +82,8 @@ func (o *oracle) gatewayChanged(c store.Change) {
 			o.violatef(ruleGatewayFirst, "clients were switched to a gateway that was never available")
 		}
 	case c.Key.GVK == kindDeployment && c.Outcome == store.OutcomeMarked:
-		if service := o.w.Get(kindService, namespace, "demo-rw"); componentOf(service) == "gateway" && controlledBy(service, o.seen.xr) && !o.seen.isStale(kindService) {
+		if service := o.w.Get(kindService, namespace, "demo-rw"); componentOf(service) == "gateway" &&
+			controlledBy(service, o.seen.xr) && !o.seen.isStale(kindService) {
 			o.violatef(ruleGatewayFirst, "the gateway was deleted while it had clients")
 		}
 	case runs && (c.Key.GVK == kindPolicy || c.Key.GVK == kindDeployment && c.Outcome == store.OutcomeCreated):

@@ -260,7 +260,8 @@ func TestGatewayFollowsServingPod(t *testing.T) {
 	}
 	want := []string{
 		"gateway --server=http://demo-server.default.svc:8000 --hold-timeout=1m0s",
-		"registry", "gateway --server=https://demo-server.default.svc:8000 --hold-timeout=1m0s --tokens=/tokens --limited-tokens=/limited-tokens --certificate=/certificate",
+		"registry",
+		"gateway --server=https://demo-server.default.svc:8000 --hold-timeout=1m0s --tokens=/tokens --limited-tokens=/limited-tokens --certificate=/certificate",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("the gateway with the old and the new Pod: -want, +got:\n%s", diff)
@@ -419,7 +420,9 @@ func TestGatewayReportsItsPods(t *testing.T) {
 		want      finding.Reason
 		text      string
 	}{
-		"OneMissing": {available: 1, fault: simulator.ImageFault{Pull: true}, want: finding.GatewayDegraded, text: "Pod demo-gateway-a is not ready (ImagePullBackOff)"},
+		"OneMissing": {
+			available: 1, fault: simulator.ImageFault{Pull: true}, want: finding.GatewayDegraded, text: "Pod demo-gateway-a is not ready (ImagePullBackOff)",
+		},
 		"NoneReady":  {fault: simulator.ImageFault{NeverReady: true}, want: finding.GatewayUnavailable, text: "Pod demo-gateway-a has not reached the server"},
 		"Refused":    {condition: failure, want: finding.GatewayPodsRefused, text: "demo-gateway: violates PodSecurity"},
 		"NoProgress": {condition: map[string]any{"type": "Progressing", "status": "False"}, want: finding.GatewayUnavailable, text: "no progress"},

@@ -28,7 +28,9 @@ func copier() *unstructured.Unstructured {
 }
 
 func (w *world) onlyOnePodPerPVC() {
-	w.input.Fields["pvcs"] = structpb.NewStructValue(&structpb.Struct{Fields: map[string]*structpb.Value{"accessMode": structpb.NewStringValue("ReadWriteOncePod")}})
+	w.input.Fields["pvcs"] = structpb.NewStructValue(&structpb.Struct{
+		Fields: map[string]*structpb.Value{"accessMode": structpb.NewStringValue("ReadWriteOncePod")},
+	})
 }
 
 func (w *world) start(change func(*chroma.Chroma)) {

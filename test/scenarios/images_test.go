@@ -80,7 +80,8 @@ func TestUnneededOverrideIsReported(t *testing.T) {
 	w.annotate("demo", chroma.AnnotationAllowDowngrade, chroma.AnnotationTrue)
 	w.settle()
 	w.want("demo", finding.UpgradeBlocked, metav1.ConditionFalse, finding.NotBlocked)
-	if got, want := w.message(finding.UpgradeBlocked), "kubectl annotate chroma demo -n default "+chroma.AnnotationAllowDowngrade+"-"; !strings.Contains(got, want) {
+	if got, want := w.message(finding.UpgradeBlocked), "kubectl annotate chroma demo -n default "+
+		chroma.AnnotationAllowDowngrade+"-"; !strings.Contains(got, want) {
 		t.Errorf("message without %q: %s", want, got)
 	}
 }
@@ -212,7 +213,9 @@ func TestUnknownProductNeedsDeclaration(t *testing.T) {
 	const image = "registry.example.org/search/database:1.5.9"
 	w := newWorld(t, func(c *simulator.Config) {
 		c.Composites[0].Input.Fields["images"] = structpb.NewStructValue(&structpb.Struct{Fields: map[string]*structpb.Value{
-			"allowed": structpb.NewListValue(&structpb.ListValue{Values: []*structpb.Value{structpb.NewStringValue("registry.example.org/search/database"), structpb.NewStringValue("docker.io/chromadb/chroma")}}),
+			"allowed": structpb.NewListValue(&structpb.ListValue{
+				Values: []*structpb.Value{structpb.NewStringValue("registry.example.org/search/database"), structpb.NewStringValue("docker.io/chromadb/chroma")},
+			}),
 		}})
 	})
 	w.apply(chromaOf("demo", image158, nil))

@@ -89,7 +89,8 @@ func TestUnknownClassKeepsRunningPod(t *testing.T) {
 	if !strings.Contains(message, `no PriorityClass "serch-critical"`) {
 		t.Errorf("want the class named, got %q", message)
 	}
-	if got := w.condition("demo", "ServerReady") + " " + w.condition("demo", "UpgradeBlocked"); w.pod("demo").GetUID() != before || got != "True PodReady True InvalidSpec" {
+	if got := w.condition("demo", "ServerReady") + " " + w.condition("demo", "UpgradeBlocked"); w.pod("demo").GetUID() != before ||
+		got != "True PodReady True InvalidSpec" {
 		t.Errorf("want the same Pod ready and the change held back, got %s", got)
 	}
 	if got := w.chroma("demo").Status.DataVersion; got != "1.5.8" {
@@ -113,7 +114,8 @@ func TestDeletedClassKeepsRunningPod(t *testing.T) {
 	w.must(w.Delete(kindPriorityClass, "", someClass, metav1.DeletePropagationBackground))
 	w.apply(chromaOf("demo", image159, classed))
 	w.settle()
-	if got := w.condition("demo", "ServerReady") + " " + w.condition("demo", "UpgradeBlocked"); w.pod("demo").GetUID() != before || got != "True PodReady True InvalidSpec" {
+	if got := w.condition("demo", "ServerReady") + " " + w.condition("demo", "UpgradeBlocked"); w.pod("demo").GetUID() != before ||
+		got != "True PodReady True InvalidSpec" {
 		t.Errorf("want the same Pod ready and the change held back, got %s", got)
 	}
 	w.apply(chromaOf("demo", image159, nil))

@@ -74,7 +74,8 @@ func TestOnlyLedgerObjectWritesRecord(t *testing.T) {
 			t.Errorf("the PVC lacks the annotation %s", key)
 		}
 		owners := previous.Owners(pvc, "metadata", "annotations", key)
-		if diff := cmp.Diff([]previous.Owner{{Manager: "provider-kubernetes/demo-version-record"}}, owners, cmpopts.IgnoreFields(previous.Owner{}, "Since")); diff != "" {
+		if diff := cmp.Diff([]previous.Owner{{Manager: "provider-kubernetes/demo-version-record"}}, owners,
+			cmpopts.IgnoreFields(previous.Owner{}, "Since")); diff != "" {
 			t.Errorf("who writes %s: -want, +got:\n%s", key, diff)
 		}
 	}

@@ -42,7 +42,9 @@ func memoryQuota(most string) *unstructured.Unstructured {
 func memoryRange(most string) *unstructured.Unstructured {
 	return &unstructured.Unstructured{Object: map[string]any{
 		"apiVersion": "v1", "kind": kindLimitRange, "metadata": map[string]any{"name": "memory", "namespace": namespace},
-		"spec": map[string]any{"limits": []any{map[string]any{"type": "Container", "max": map[string]any{"memory": most}, "default": map[string]any{"memory": most}}}},
+		"spec": map[string]any{
+			"limits": []any{map[string]any{"type": "Container", "max": map[string]any{"memory": most}, "default": map[string]any{"memory": most}}},
+		},
 	}}
 }
 

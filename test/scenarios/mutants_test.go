@@ -326,7 +326,9 @@ func unannotated(object *unstructured.Unstructured, keys ...string) map[string]s
 func ending(object *unstructured.Unstructured) bool { return object.GetDeletionTimestamp() != nil }
 
 // isServerPod finds the Pod among its neighbours. That answer does not say whether a Pod is ending.
-func isServerPod(object *unstructured.Unstructured) bool { return object.GetName() == chroma.PodName("demo") }
+func isServerPod(object *unstructured.Unstructured) bool {
+	return object.GetName() == chroma.PodName("demo")
+}
 
 func recordKeys() []string {
 	return []string{

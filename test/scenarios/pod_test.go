@@ -164,8 +164,17 @@ func TestRefusedPodIsRetried(t *testing.T) {
 func TestNamesOfOthersAreNeverTouched(t *testing.T) {
 	skip.Below(t, level.Merge)
 	cases := map[string]*unstructured.Unstructured{
-		"ConfigMap": {Object: map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": "demo-config", "namespace": namespace}, "data": map[string]any{"mine": "yes"}}},
-		"Service":   {Object: map[string]any{"apiVersion": "v1", "kind": "Service", "metadata": map[string]any{"name": "demo-rw", "namespace": namespace}, "spec": map[string]any{"ports": []any{map[string]any{"port": int64(80)}}}}},
+		"ConfigMap": {
+			Object: map[string]any{
+				"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": "demo-config", "namespace": namespace}, "data": map[string]any{"mine": "yes"},
+			},
+		},
+		"Service": {
+			Object: map[string]any{
+				"apiVersion": "v1", "kind": "Service", "metadata": map[string]any{"name": "demo-rw", "namespace": namespace},
+				"spec": map[string]any{"ports": []any{map[string]any{"port": int64(80)}}},
+			},
+		},
 		"Pod": {Object: map[string]any{"apiVersion": "v1", "kind": "Pod", "metadata": map[string]any{"name": "demo-1", "namespace": namespace},
 			"spec": map[string]any{"containers": []any{map[string]any{"name": "mine", "image": "busybox:1"}}}}},
 	}

@@ -140,7 +140,8 @@ func newRunOf(t *testing.T, seed uint64, define func(*simulator.Config), wrap fu
 			}
 			r.counts["writes"]++
 			if !ofTheBreaker(c) {
-				r.written = append(r.written[max(0, len(r.written)-20):], r.Now().Format("15:04:05.000 ")+c.Actor+" "+string(c.Outcome)+" "+c.Key.String()+" "+c.Subresource)
+				r.written = append(r.written[max(0, len(r.written)-20):],
+					r.Now().Format("15:04:05.000 ")+c.Actor+" "+string(c.Outcome)+" "+c.Key.String()+" "+c.Subresource)
 			}
 			r.debug(c)
 			r.oracle.changed(c)
@@ -433,8 +434,10 @@ func (r *run) getReady(t fataler, c *choice, answer func(*choice) bool) {
 		if answer(c) {
 			wrote, all, answers = r.counts[writingReconciliations], before, answers+1
 		}
-		if needed := r.counts[writingReconciliations] - wrote; needed > reconciliationsToReady || answers > answersToReady || looks > answersToReady*reconciliationsToReady {
-			r.oracle.violatef(ruleBecomesReady, "after %d reconciliations and %d answers of the user not Ready with %s, but %s, %s, running %q", needed, answers, r.spec.Spec.Image,
+		if needed := r.counts[writingReconciliations] - wrote; needed > reconciliationsToReady ||
+			answers > answersToReady || looks > answersToReady*reconciliationsToReady {
+			r.oracle.violatef(ruleBecomesReady, "after %d reconciliations and %d answers of the user not Ready with %s, but %s, %s, running %q",
+				needed, answers, r.spec.Spec.Image,
 				r.condition("demo", finding.ServerReady), r.condition("demo", finding.UpgradeBlocked), r.running("demo"))
 			break
 		}
@@ -560,7 +563,8 @@ func (r *run) follow(c *choice) bool {
 			declared = "vecturadb:1.0.0-preview.3"
 		}
 		declared += "/" + of.Status.DataVersionUnknownIncident
-		return of.GetAnnotations()[chroma.AnnotationDeclaredDataVersion] != declared && r.Annotate(kindChroma, namespace, "demo", chroma.AnnotationDeclaredDataVersion, declared) == nil
+		return of.GetAnnotations()[chroma.AnnotationDeclaredDataVersion] != declared &&
+			r.Annotate(kindChroma, namespace, "demo", chroma.AnnotationDeclaredDataVersion, declared) == nil
 	}
 	if r.missesDeclaredData() {
 		return r.request(`"cancel":true`)

@@ -191,13 +191,18 @@ func TestAdoptionNeedsBothLabels(t *testing.T) {
 		labels, annotations map[string]any
 		server, blocked     finding.Reason
 	}{
-		"NoLabels":       {reason: "Another user's PVC is not touched.", server: finding.NameConflict, blocked: finding.NotBlocked},
-		"OneLabel":       {reason: "One label is not enough.", labels: map[string]any{chroma.LabelChroma: "demo"}, server: finding.NameConflict, blocked: finding.NotBlocked},
-		"WithoutVersion": {reason: "A PVC without a record has run something unknown.", labels: labels, server: finding.DataVersionUnknown, blocked: finding.DataVersionUnknown},
+		"NoLabels": {reason: "Another user's PVC is not touched.", server: finding.NameConflict, blocked: finding.NotBlocked},
+		"OneLabel": {
+			reason: "One label is not enough.", labels: map[string]any{chroma.LabelChroma: "demo"}, server: finding.NameConflict, blocked: finding.NotBlocked,
+		},
+		"WithoutVersion": {
+			reason: "A PVC without a record has run something unknown.", labels: labels, server: finding.DataVersionUnknown, blocked: finding.DataVersionUnknown,
+		},
 		"OnlyProduct": {reason: "A PVC of the original operator without a version reads unknown.", labels: labels,
 			annotations: map[string]any{chroma.AnnotationDataProduct: "chroma"}, server: finding.DataVersionUnknown, blocked: finding.DataVersionUnknown},
 		"ProductInAnyCase": {reason: "A user may write the product as its name is written.", labels: labels,
-			annotations: map[string]any{chroma.AnnotationDataVersion: "1.5.8", chroma.AnnotationDataProduct: "Chroma"}, server: finding.PodReady, blocked: finding.NotBlocked},
+			annotations: map[string]any{chroma.AnnotationDataVersion: "1.5.8", chroma.AnnotationDataProduct: "Chroma"},
+			server:      finding.PodReady, blocked: finding.NotBlocked},
 		"Recorded": {reason: "A recorded PVC is taken over.", labels: labels,
 			annotations: map[string]any{chroma.AnnotationDataVersion: "1.5.8"}, server: finding.PodReady, blocked: finding.NotBlocked},
 	}
@@ -280,7 +285,8 @@ func TestReplacementPVCNeedsConfirmation(t *testing.T) {
 	w.must(w.Delete(kindPVC, namespace, "demo-1", metav1.DeletePropagationBackground))
 	w.must(w.Delete(kindPod, namespace, "demo-1", metav1.DeletePropagationBackground))
 	w.settle()
-	w.apply(foreign(map[string]any{chroma.LabelChroma: "demo", chroma.LabelManagedBy: chroma.ManagedByOperator}, map[string]any{chroma.AnnotationDataVersion: "1.5.8"}))
+	w.apply(foreign(map[string]any{chroma.LabelChroma: "demo", chroma.LabelManagedBy: chroma.ManagedByOperator},
+		map[string]any{chroma.AnnotationDataVersion: "1.5.8"}))
 	w.SetFunctionDown(false)
 	w.settle()
 	w.want("demo", finding.ServerReady, metav1.ConditionFalse, finding.PVCLost)
@@ -294,7 +300,8 @@ func TestReplacementPVCNeedsConfirmation(t *testing.T) {
 
 func TestPVCMountedByOtherPod(t *testing.T) {
 	w := newWorld(t, nil)
-	w.apply(foreign(map[string]any{chroma.LabelChroma: "demo", chroma.LabelManagedBy: chroma.ManagedByOperator}, map[string]any{chroma.AnnotationDataVersion: "1.5.8"}))
+	w.apply(foreign(map[string]any{chroma.LabelChroma: "demo", chroma.LabelManagedBy: chroma.ManagedByOperator},
+		map[string]any{chroma.AnnotationDataVersion: "1.5.8"}))
 	w.apply(copier())
 	w.apply(chromaOf("demo", image159, nil))
 	w.settle()
@@ -350,11 +357,14 @@ func TestRefusedExpansionIsRetried(t *testing.T) {
 	skip.Below(t, level.Merge)
 	w := ready(t, image159)
 	pod := w.pod("demo").GetUID()
-	w.Refuse(&faults.Refusal{Actor: "provider-kubernetes", Kind: "PersistentVolumeClaim", Code: 403, Message: "exceeded quota: disk, requested: requests.storage=20Gi"})
+	w.Refuse(&faults.Refusal{
+		Actor: "provider-kubernetes", Kind: "PersistentVolumeClaim", Code: 403, Message: "exceeded quota: disk, requested: requests.storage=20Gi",
+	})
 	w.apply(chromaOf("demo", image159, func(c *chroma.Chroma) { c.Spec.Storage = storageOf("20Gi") }))
 	w.Advance(5 * time.Minute)
 	w.want("demo", finding.UpgradeBlocked, metav1.ConditionTrue, finding.PVCRefused)
-	if _, _, message := simulator.Condition(w.Get(kindChroma, namespace, "demo"), string(finding.UpgradeBlocked)); !strings.Contains(message, "exceeded quota: disk") {
+	if _, _, message := simulator.Condition(w.Get(kindChroma, namespace, "demo"),
+		string(finding.UpgradeBlocked)); !strings.Contains(message, "exceeded quota: disk") {
 		t.Errorf("message without the API's words: %s", message)
 	}
 	if got := w.pvc("demo").Spec.Resources.Requests.Storage().String(); got != "10Gi" || w.pod("demo").GetUID() != pod {

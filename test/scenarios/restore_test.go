@@ -72,7 +72,8 @@ func TestDeletedConfigMapIsRestored(t *testing.T) {
 	if config := w.Get(kindNamed("ConfigMap"), namespace, "demo-config"); config == nil || !w.reachable() {
 		t.Fatalf("the ConfigMap was not created again: %v", config)
 	}
-	if got := w.Get(kindNamed("ConfigMap"), namespace, "demo-config").Object["data"].(map[string]any)["config.yaml"]; got != w.pod("demo").GetAnnotations()[chroma.AnnotationConfig] {
+	if got := w.Get(kindNamed("ConfigMap"), namespace, "demo-config").Object["data"].(map[string]any)["config.yaml"]; got != w.pod("demo").
+		GetAnnotations()[chroma.AnnotationConfig] {
 		t.Errorf("it has the configuration of the refused spec: %v", got)
 	}
 }

@@ -297,7 +297,10 @@ func TestSidecarBlocksNoBackup(t *testing.T) {
 		state func(now string) map[string]any
 		want  []string
 	}{
-		{"succeeded", func(now string) map[string]any { return ended(0, `{"snapshot":"aaaa","time":"`+now+`","size":1}`) }, []string{"Replace", "True BackupSucceeded"}},
+		{
+			"succeeded", func(now string) map[string]any { return ended(0, `{"snapshot":"aaaa","time":"`+now+`","size":1}`) },
+			[]string{"Replace", "True BackupSucceeded"},
+		},
 		{"working", func(string) map[string]any { return running }, []string{"Forbid", "True BackupSucceeded"}},
 		{"failed", func(string) map[string]any { return ended(1, "wrong password") }, []string{"Replace", "False BackupFailed"}},
 	} {

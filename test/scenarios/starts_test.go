@@ -30,7 +30,8 @@ func (o *oracle) checkStart(pvc types.UID, composed *composedPod, withAgent bool
 		needed = needed.with(excusePVCReplaced)
 	}
 	if !allowed {
-		o.violatef(ruleAllowedVersion, "%s (agent: %t, permissions: %v) opened data with this history:%s", s.version.Title(), withAgent, s.permissions, o.historyOf(pvc))
+		o.violatef(ruleAllowedVersion, "%s (agent: %t, permissions: %v) opened data with this history:%s",
+			s.version.Title(), withAgent, s.permissions, o.historyOf(pvc))
 		return
 	}
 	for _, e := range needed.list() {

@@ -117,7 +117,8 @@ func (r *run) loseAndFind(c *choice) bool {
 
 // beginAnew on a new PVC, as a user does who deletes the old one.
 func (r *run) beginAnew(c *choice) bool {
-	return r.deletePVC(c) && r.deletePod(c) && r.await("the Chroma reports the lost PVC", 200, func() bool { return r.because(finding.ServerReady) == finding.PVCLost })
+	return r.deletePVC(c) && r.deletePod(c) && r.await("the Chroma reports the lost PVC",
+		200, func() bool { return r.because(finding.ServerReady) == finding.PVCLost })
 }
 
 // restorePVC from a backup, with the data of the same time.

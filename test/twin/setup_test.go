@@ -37,7 +37,8 @@ type setup struct {
 func buildAgent(t *testing.T) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "agent")
-	if output, err := exec.CommandContext(t.Context(), "go", "build", "-buildvcs=false", "-ldflags=-s -w", "-o", path, "../../agent").CombinedOutput(); err != nil {
+	if output, err := exec.CommandContext(t.Context(), "go", "build", "-buildvcs=false", "-ldflags=-s -w", "-o", path, "../../agent").
+		CombinedOutput(); err != nil {
 		t.Fatalf("cannot build the agent: %v: %s", err, output)
 	}
 	must(t, program.DependOn("../..", "agent", "apis", "internal", "go.mod"))

@@ -32,7 +32,8 @@ func (s *setup) measure(plan traffic.Plan) outcome {
 	o := outcome{Result: traffic.Run(s.Context(), s.target, plan)}
 	o.peak = stop()
 	s.Logf("%d requests in %.0f s, of which %d searches for files. %d failed. Peaks: server %s, agent %s, report %s, gateway %s, WAL %d MiB, other files %d MiB",
-		o.Requests, time.Since(began).Seconds(), o.FileSearches, len(o.Failures), o.peak.Server, o.peak.Agent, o.peak.Report, o.peak.Gateway, o.peak.WAL>>20, o.peak.Disk>>20)
+		o.Requests, time.Since(began).Seconds(), o.FileSearches, len(o.Failures), o.peak.Server, o.peak.Agent,
+		o.peak.Report, o.peak.Gateway, o.peak.WAL>>20, o.peak.Disk>>20)
 	return o
 }
 

@@ -27,8 +27,6 @@ import (
 const gatewayMemory = 200 << 20
 
 // Gateway holds the requests of clients while the server restarts.
-//
-//nolint:lll // A tag has one line.
 type Gateway struct {
 	arguments.Gateway
 

@@ -24,8 +24,10 @@ func TestNamesOfCollectionsNeedAToken(t *testing.T) {
 	mounted.Secret(t, limited, map[string]string{"shop": "{token: limited, tenant: acme}"})
 	found := report.Volume{
 		Records: 7, NotCompacted: "NAME", Compact: &report.CompactEstimate{Frees: 1, Folders: []string{"NAME"}},
-		Largest:  []report.Collection{{Tenant: "NAME", Database: "NAME", Name: "NAME"}},
-		Prepared: &v1alpha1.VolumeStatus{State: v1alpha1.VolumeIndexRebuilt, Collections: []string{"NAME"}, Message: "NAME", Compact: &v1alpha1.CompactResult{Message: "NAME"}},
+		Largest: []report.Collection{{Tenant: "NAME", Database: "NAME", Name: "NAME"}},
+		Prepared: &v1alpha1.VolumeStatus{
+			State: v1alpha1.VolumeIndexRebuilt, Collections: []string{"NAME"}, Message: "NAME", Compact: &v1alpha1.CompactResult{Message: "NAME"},
+		},
 	}
 	for _, failure := range []error{nil, errors.New("NAME")} {
 		w := sidecarWith(Watch{})

@@ -136,7 +136,8 @@ func clearBatchObjects(ctx context.Context, db sqlite.Writer, condition string) 
 	if err := db.Each(ctx, func(row sqlite.Scanner) error {
 		drops = append(drops, "")
 		return row.Scan(&drops[len(drops)-1])
-	}, `SELECT format(iif(type = 'table', 'DELETE FROM "%w"', 'DROP TRIGGER IF EXISTS "%w"'), name)`+batchObjects+` AND `+condition); err != nil || len(drops) == 0 {
+	}, `SELECT format(iif(type = 'table', 'DELETE FROM "%w"', 'DROP TRIGGER IF EXISTS "%w"'), name)`+batchObjects+` AND `+condition); err != nil ||
+		len(drops) == 0 {
 		return err
 	}
 	return db.Transaction(ctx, func() error { return db.Exec(ctx, strings.Join(drops, ";")) })

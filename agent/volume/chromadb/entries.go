@@ -67,7 +67,8 @@ const purgedAtOnce = 2000
 func Purge(ctx context.Context, db sqlite.Writer, c *Collection) error {
 	newest, err := NewestEntry(ctx, db, c)
 	for removed := int64(1); err == nil && removed > 0; {
-		if err = db.Exec(ctx, `DELETE FROM embeddings_queue WHERE seq_id IN (SELECT seq_id FROM embeddings_queue WHERE topic = ? AND seq_id <= ? ORDER BY seq_id LIMIT ?)`,
+		if err = db.Exec(ctx,
+			`DELETE FROM embeddings_queue WHERE seq_id IN (SELECT seq_id FROM embeddings_queue WHERE topic = ? AND seq_id <= ? ORDER BY seq_id LIMIT ?)`,
 			c.Topic(), min(c.Applied, newest-1), purgedAtOnce); err == nil {
 			removed, err = db.Number(ctx, `SELECT changes()`)
 		}

@@ -30,7 +30,9 @@ func neighborsPlaces() []neighborsPlace {
 		}
 	}
 	inMetadata := func(table, collection string) neighborsPlace {
-		return neighborsPlace{table: table, column: "int_value", collection: collection, zero: `key = 'hnsw:M' AND int_value = 0`, usual: strconv.Itoa(UsualNeighbors)}
+		return neighborsPlace{
+			table: table, column: "int_value", collection: collection, zero: `key = 'hnsw:M' AND int_value = 0`, usual: strconv.Itoa(UsualNeighbors),
+		}
 	}
 	return []neighborsPlace{
 		inJSON("config_json_str", "vector_index"),

@@ -10,7 +10,8 @@ import (
 
 // SQLite gives a new record the row after the highest one, so it uses the rows of deleted records again. The new record, of any tenant, then
 // inherits what a server has left under that row: the lists of a deleted collection, a sparse vector, which Chroma does not know, or a
-// document that Chroma 0.4 has left in the full-text index. So the agent adds a record without a collection, the placeholder, and a trigger keeps it above the row of each deleted record.
+// document that Chroma 0.4 has left in the full-text index.
+// So the agent adds a record without a collection, the placeholder, and a trigger keeps it above the row of each deleted record.
 
 // placeholderSegment does not exist. Chroma ignores such records, and before 1.0.15 it left them of each deleted collection.
 const placeholderSegment = `'00000000-0000-0000-0000-000000000000'`
@@ -47,7 +48,8 @@ func PreventReuse(ctx context.Context, db sqlite.Writer) error {
 		if err != nil {
 			return err
 		}
-		return db.Exec(ctx, `INSERT INTO embeddings (id, segment_id, embedding_id, seq_id) VALUES (?, `+placeholderSegment+`, 'function_chroma_placeholder', 0)`, highest+1)
+		return db.Exec(ctx,
+			`INSERT INTO embeddings (id, segment_id, embedding_id, seq_id) VALUES (?, `+placeholderSegment+`, 'function_chroma_placeholder', 0)`, highest+1)
 	})
 }
 

@@ -16,7 +16,8 @@ func KeepLog(ctx context.Context, db sqlite.Writer, keep bool) error {
 	return IndexLog(ctx, db)
 }
 
-// SetPurge says whether the server may delete the log, if the database has this setting. Before 0.5.5, Chroma always kept the log, and 1.x continues to keep such a log.
+// SetPurge says whether the server may delete the log, if the database has this setting.
+// Before 0.5.5, Chroma always kept the log, and 1.x continues to keep such a log.
 func SetPurge(ctx context.Context, db sqlite.Writer, purge bool) error {
 	if exists, err := db.Has(ctx, "embeddings_queue_config", "config_json_str"); err != nil || !exists {
 		return err

@@ -54,7 +54,8 @@ var errOrphans = errors.New("the log still has entries of deleted collections")
 
 // proveNoOrphans in the log. A trigger can skip a deletion without an error.
 func proveNoOrphans(ctx context.Context, db sqlite.Reader) error {
-	orphans, err := db.Number(ctx, `SELECT count(*) FROM (SELECT DISTINCT topic FROM embeddings_queue) WHERE substr(topic, -36) NOT IN (SELECT id FROM collections)`)
+	orphans, err := db.Number(ctx,
+		`SELECT count(*) FROM (SELECT DISTINCT topic FROM embeddings_queue) WHERE substr(topic, -36) NOT IN (SELECT id FROM collections)`)
 	if err == nil && orphans > 0 {
 		return fmt.Errorf("cannot erase %d collections: %w", orphans, errOrphans)
 	}

@@ -175,7 +175,9 @@ func eraseRecords(ctx context.Context, db *sqlite.Stopped, host state.Host, keep
 }
 
 // eraseCollection gives a collection a new index with all writes, and then needs no old entries of its log.
-func eraseCollection(ctx context.Context, db *sqlite.Stopped, k *log.Compactor, collection chromadb.Collection, host state.Host, keepsLog bool) (erased bool, err error) {
+func eraseCollection(
+	ctx context.Context, db *sqlite.Stopped, k *log.Compactor, collection chromadb.Collection, host state.Host, keepsLog bool,
+) (erased bool, err error) {
 	if len(foreignInIndex(chromadb.IndexFolder(db, &collection))) > 0 {
 		return false, nil // A new index would move them to another folder.
 	}

@@ -49,7 +49,9 @@ var ErrParameters = errors.New("unsupported parameters")
 // goroutine calls it at a time.
 //
 // Build uses all processors, and about a third of the memory that the server needs for the index. It can be interrupted at any time.
-func Build(ctx context.Context, folder string, p Parameters, records func(add func(id string, vector []byte) error) error, progress func(done, total int)) error {
+func Build(
+	ctx context.Context, folder string, p Parameters, records func(add func(id string, vector []byte) error) error, progress func(done, total int),
+) error {
 	if p.M < 2 || p.M > maxLinks/2 || p.Dimension < 1 {
 		return fmt.Errorf("cannot build an index with %+v: %w", p, ErrParameters)
 	}

@@ -57,8 +57,10 @@ func TestBuild(t *testing.T) {
 		"many-links": {Parameters{Space: "l2", M: 100, EFConstruction: 10}, many},
 		"duplicates": {Parameters{Space: "l2", M: 16, EFConstruction: 100}, same},
 		"zeros":      {Parameters{Space: "cosine", M: 16, EFConstruction: 100}, [][]float32{make([]float32, 20), make([]float32, 20), many[0]}},
-		"extremes":   {Parameters{Space: "l2", M: 16, EFConstruction: 100}, [][]float32{slices.Repeat([]float32{-3e38}, 20), many[0], slices.Repeat([]float32{3e38}, 20)}},
-		"one":        {Parameters{Space: "cosine", M: 16, EFConstruction: 100}, many[:1]},
+		"extremes": {
+			Parameters{Space: "l2", M: 16, EFConstruction: 100}, [][]float32{slices.Repeat([]float32{-3e38}, 20), many[0], slices.Repeat([]float32{3e38}, 20)},
+		},
+		"one": {Parameters{Space: "cosine", M: 16, EFConstruction: 100}, many[:1]},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

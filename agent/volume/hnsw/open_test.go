@@ -27,7 +27,9 @@ func BenchmarkOpen(b *testing.B) {
 		if err != nil {
 			b.Fatal(err)
 		}
-		for name, size := range map[string]int64{fileHeader: headerSize, fileVectors: int64(size) * int64(count), fileLengths: 4 * int64(count), fileLinks: 4 * int64(count)} {
+		for name, size := range map[string]int64{
+			fileHeader: headerSize, fileVectors: int64(size) * int64(count), fileLengths: 4 * int64(count), fileLinks: 4 * int64(count),
+		} {
 			if err := os.WriteFile(filepath.Join(build.folder, name), head, 0o600); err != nil {
 				b.Fatal(err)
 			}

@@ -96,7 +96,8 @@ func available(ctx context.Context, db sqlite.Reader, c *Check) func(add func(id
 				return nil
 			}
 			return add(id, vector)
-		}, `SELECT seq_id, id, vector FROM embeddings_queue WHERE topic = ? AND seq_id <= ? AND vector IS NOT NULL ORDER BY seq_id`, c.Topic(), c.Applied); err != nil {
+		}, `SELECT seq_id, id, vector FROM embeddings_queue WHERE topic = ? AND seq_id <= ? AND vector IS NOT NULL ORDER BY seq_id`,
+			c.Topic(), c.Applied); err != nil {
 			return err
 		}
 		return unlogged(ctx, db, c, add)

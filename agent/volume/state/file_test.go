@@ -26,7 +26,8 @@ func TestStoredKeys(t *testing.T) {
 		"record": {"starts": 3}, "migration": {"pending": true, "count": 18}, "lineage": "line", "copied": "2026-01-03T00:00:00Z",
 		"suspectVectors": true, "warnUntil": 4, "logComplete": true, "wholeLog": true, "historyShortened": true,
 		"onlyInLog": true, "compactionFailure": "failure", "checkAll": true,
-		"host": {"boot": "a", "pvc": "1"}, "keepLog": true, "tuning": "Standard", "firstStart": 2, "reportedStart": 3, "prepared": {"state": "Intact"}, "doubt": "doubt",
+		"host": {"boot": "a", "pvc": "1"}, "keepLog": true, "tuning": "Standard", "firstStart": 2, "reportedStart": 3,
+		"prepared": {"state": "Intact"}, "doubt": "doubt",
 		"stall": {"collections": ["docs"], "restart": true, "torn": true}, "changed": true, "synced": "digest", "leftWAL": true,
 		"needs": {"size": 400, "fileSystem": 200, "full": true}, "unshrunk": 5
 	}`

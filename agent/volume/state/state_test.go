@@ -52,10 +52,12 @@ func january(day int) time.Time { return time.Date(2026, 1, day, 0, 0, 0, 0, tim
 
 func fullState() State {
 	return State{
-		Checked: january(1), Erased: &v1alpha1.CompactResult{Request: "1", State: v1alpha1.CompactErased}, BackedUp: january(2), RestartedFor: 7, Receipt: receipt.Parse("V/3/S/P/c"),
+		Checked: january(1), Erased: &v1alpha1.CompactResult{Request: "1", State: v1alpha1.CompactErased},
+		BackedUp: january(2), RestartedFor: 7, Receipt: receipt.Parse("V/3/S/P/c"),
 		Record: versions.Record{Starts: 3}, Migration: Migration{Pending: true, Count: 18}, Lineage: "line", Copied: january(3),
 		SuspectVectors: true, WarnUntil: 4, Log: LogShortened, OnlyInLog: true, CompactionFailure: "failure", CheckAll: true,
-		Host: Host{Boot: "a", PVC: "1"}, KeepLog: true, Tuning: v1alpha1.TuningStandard, FirstStart: 2, ReportedStart: 3, Prepared: &v1alpha1.VolumeStatus{State: v1alpha1.VolumeIntact},
+		Host: Host{Boot: "a", PVC: "1"}, KeepLog: true, Tuning: v1alpha1.TuningStandard, FirstStart: 2,
+		ReportedStart: 3, Prepared: &v1alpha1.VolumeStatus{State: v1alpha1.VolumeIntact},
 		Unprotected: "doubt", Stall: &Stall{Collections: []string{"docs"}, Restart: true, Torn: true}, Changed: true, Synced: "digest", LeftWAL: true,
 		Needs: v1alpha1.Needs{Size: 400, FileSystem: 200, Full: true}, Unshrunk: 5,
 	}

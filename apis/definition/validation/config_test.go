@@ -64,13 +64,16 @@ func TestConfigBounds(t *testing.T) {
 func TestTelemetry(t *testing.T) {
 	const spec, url = "storage: {size: 1Gi}\ntelemetry: {otlpEndpoint: ", "must be the URL of a collector"
 	checkRules(t, map[string]ruleCase{
-		"Service":     {reason: "A collector in the cluster.", spec: spec + `"http://otel-collector.monitoring.svc:4317"}`},
-		"IPv6":        {reason: "An address has brackets.", spec: spec + `"http://[fd00::5]:4317"}`},
-		"TLS":         {reason: "Chroma ignores the scheme, and sends plain text.", spec: spec + `"https://otel:4317"}`, want: "without TLS"},
-		"NoScheme":    {reason: "Chroma starts, and sends nothing.", spec: spec + `"otel:4317"}`, want: url},
-		"NoHost":      {reason: "Chroma panics at the start.", spec: spec + `"http://"}`, want: url},
-		"Distributed": {reason: "Its components have an address in the chart.", spec: distributed("") + "telemetry: {otlpEndpoint: \"http://otel\"}", want: "telemetry needs a profile"},
-		"Profile":     {reason: "It replaces that address.", spec: distributed("profile: Production") + "telemetry: {otlpEndpoint: \"http://otel\"}"},
+		"Service":  {reason: "A collector in the cluster.", spec: spec + `"http://otel-collector.monitoring.svc:4317"}`},
+		"IPv6":     {reason: "An address has brackets.", spec: spec + `"http://[fd00::5]:4317"}`},
+		"TLS":      {reason: "Chroma ignores the scheme, and sends plain text.", spec: spec + `"https://otel:4317"}`, want: "without TLS"},
+		"NoScheme": {reason: "Chroma starts, and sends nothing.", spec: spec + `"otel:4317"}`, want: url},
+		"NoHost":   {reason: "Chroma panics at the start.", spec: spec + `"http://"}`, want: url},
+		"Distributed": {
+			reason: "Its components have an address in the chart.",
+			spec:   distributed("") + "telemetry: {otlpEndpoint: \"http://otel\"}", want: "telemetry needs a profile",
+		},
+		"Profile": {reason: "It replaces that address.", spec: distributed("profile: Production") + "telemetry: {otlpEndpoint: \"http://otel\"}"},
 	})
 }
 
@@ -78,23 +81,26 @@ func TestServiceAnnotations(t *testing.T) {
 	const spec = "storage: {size: 1Gi}\nservice: {annotations: "
 	key := "an annotation key is a name"
 	checkRules(t, map[string]ruleCase{
-		"Domain":       {reason: "What load balancers read.", spec: spec + "{service.beta.kubernetes.io/aws-load-balancer-type: nlb}}"},
-		"Name":         {reason: "A domain is optional.", spec: spec + "{team: search}}"},
-		"Short":        {reason: "One character is a name.", spec: spec + "{a/b: c}}"},
-		"Uppercase":    {reason: "Kubernetes compares keys in lowercase for this.", spec: spec + "{Example.COM/Name: x}}"},
-		"Longest":      {reason: "63 characters.", spec: spec + "{example.com/" + strings.Repeat("a", 63) + ": x}}"},
-		"EmptyValue":   {reason: "A value may be empty.", spec: spec + `{example.com/name: ""}}`},
-		"TooLong":      {reason: "64 characters.", spec: spec + "{example.com/" + strings.Repeat("a", 64) + ": x}}", want: key},
-		"Space":        {reason: "No character of a key.", spec: spec + `{"example.com/my name": x}}`, want: key},
-		"Empty":        {reason: "A key has a name.", spec: spec + `{"": x}}`, want: key},
-		"NoName":       {reason: "A domain alone is no key.", spec: spec + `{"example.com/": x}}`, want: key},
-		"NoDomain":     {reason: "A slash follows a domain.", spec: spec + `{"/name": x}}`, want: key},
-		"TwoSlashes":   {reason: "A key has one slash at most.", spec: spec + "{example.com/a/b: x}}", want: key},
-		"LastHyphen":   {reason: "A name ends with a letter or digit.", spec: spec + "{example.com/a-: x}}", want: key},
-		"WrongDomain":  {reason: "No domain.", spec: spec + "{example..com/a: x}}", want: key},
-		"Underscore":   {reason: "A domain has no underscores.", spec: spec + "{my_domain/a: x}}", want: key},
-		"Number":       {reason: "Values are strings.", spec: spec + "{example.com/a: 1}}", want: "must be of type string"},
-		"Crossplane":   {reason: "Crossplane finds composed objects by it.", spec: spec + "{crossplane.io/composition-resource-name: x}}", want: "Crossplane's own"},
-		"LongestValid": {reason: "The domain counts apart from the name.", spec: spec + "{" + strings.Repeat("a", 60) + "." + strings.Repeat("b", 60) + "/" + strings.Repeat("c", 63) + ": x}}"},
+		"Domain":      {reason: "What load balancers read.", spec: spec + "{service.beta.kubernetes.io/aws-load-balancer-type: nlb}}"},
+		"Name":        {reason: "A domain is optional.", spec: spec + "{team: search}}"},
+		"Short":       {reason: "One character is a name.", spec: spec + "{a/b: c}}"},
+		"Uppercase":   {reason: "Kubernetes compares keys in lowercase for this.", spec: spec + "{Example.COM/Name: x}}"},
+		"Longest":     {reason: "63 characters.", spec: spec + "{example.com/" + strings.Repeat("a", 63) + ": x}}"},
+		"EmptyValue":  {reason: "A value may be empty.", spec: spec + `{example.com/name: ""}}`},
+		"TooLong":     {reason: "64 characters.", spec: spec + "{example.com/" + strings.Repeat("a", 64) + ": x}}", want: key},
+		"Space":       {reason: "No character of a key.", spec: spec + `{"example.com/my name": x}}`, want: key},
+		"Empty":       {reason: "A key has a name.", spec: spec + `{"": x}}`, want: key},
+		"NoName":      {reason: "A domain alone is no key.", spec: spec + `{"example.com/": x}}`, want: key},
+		"NoDomain":    {reason: "A slash follows a domain.", spec: spec + `{"/name": x}}`, want: key},
+		"TwoSlashes":  {reason: "A key has one slash at most.", spec: spec + "{example.com/a/b: x}}", want: key},
+		"LastHyphen":  {reason: "A name ends with a letter or digit.", spec: spec + "{example.com/a-: x}}", want: key},
+		"WrongDomain": {reason: "No domain.", spec: spec + "{example..com/a: x}}", want: key},
+		"Underscore":  {reason: "A domain has no underscores.", spec: spec + "{my_domain/a: x}}", want: key},
+		"Number":      {reason: "Values are strings.", spec: spec + "{example.com/a: 1}}", want: "must be of type string"},
+		"Crossplane":  {reason: "Crossplane finds composed objects by it.", spec: spec + "{crossplane.io/composition-resource-name: x}}", want: "Crossplane's own"},
+		"LongestValid": {
+			reason: "The domain counts apart from the name.",
+			spec:   spec + "{" + strings.Repeat("a", 60) + "." + strings.Repeat("b", 60) + "/" + strings.Repeat("c", 63) + ": x}}",
+		},
 	})
 }

@@ -38,19 +38,35 @@ func s3(fields string) string {
 
 func TestDistributed(t *testing.T) {
 	checkRules(t, map[string]ruleCase{
-		"Smallest":   {reason: "The rest has defaults.", spec: distributed("")},
-		"WholeHash":  {reason: "The other form of a version.", spec: distributedWith(strings.Repeat("0a", 20), "postgres", "", "")},
-		"Uppercase":  {reason: "Git writes lowercase.", spec: distributedWith("52CE844", "postgres", "", ""), want: "first 7 to 40 hexadecimal"},
-		"Eight":      {reason: "Any longer part of a hash will do.", spec: distributedWith("52ce8441", "postgres", "", "")},
-		"Release":    {reason: "A release is no commit.", spec: distributedWith("1.5.9", "postgres", "", ""), want: "first 7 to 40 hexadecimal"},
-		"NoVersion":  {reason: "Nothing says which images to run.", spec: "mode: distributed\ndistributed: {postgres: {host: a, credentialsSecret: {name: a}}, objectStorage: {s3: {credentialsSecret: {name: a}}}}", want: "distributed.version: Required"},
-		"NoPostgres": {reason: "The sysdb needs one.", spec: "mode: distributed\ndistributed: {version: 52ce844, objectStorage: {s3: {credentialsSecret: {name: a}}}}", want: "distributed.postgres: Required"},
-		"NoBucket":   {reason: "The data need one.", spec: "mode: distributed\ndistributed: {version: 52ce844, postgres: {host: a, credentialsSecret: {name: a}}}", want: "distributed.objectStorage: Required"},
-		"NoSecret":   {reason: "Nobody gets in without.", spec: "mode: distributed\ndistributed: {version: 52ce844, postgres: {host: a}, objectStorage: {s3: {credentialsSecret: {name: a}}}}", want: "credentialsSecret: Required"},
+		"Smallest":  {reason: "The rest has defaults.", spec: distributed("")},
+		"WholeHash": {reason: "The other form of a version.", spec: distributedWith(strings.Repeat("0a", 20), "postgres", "", "")},
+		"Uppercase": {reason: "Git writes lowercase.", spec: distributedWith("52CE844", "postgres", "", ""), want: "first 7 to 40 hexadecimal"},
+		"Eight":     {reason: "Any longer part of a hash will do.", spec: distributedWith("52ce8441", "postgres", "", "")},
+		"Release":   {reason: "A release is no commit.", spec: distributedWith("1.5.9", "postgres", "", ""), want: "first 7 to 40 hexadecimal"},
+		"NoVersion": {
+			reason: "Nothing says which images to run.",
+			spec:   "mode: distributed\ndistributed: {postgres: {host: a, credentialsSecret: {name: a}}, objectStorage: {s3: {credentialsSecret: {name: a}}}}",
+			want:   "distributed.version: Required",
+		},
+		"NoPostgres": {
+			reason: "The sysdb needs one.",
+			spec:   "mode: distributed\ndistributed: {version: 52ce844, objectStorage: {s3: {credentialsSecret: {name: a}}}}", want: "distributed.postgres: Required",
+		},
+		"NoBucket": {
+			reason: "The data need one.",
+			spec:   "mode: distributed\ndistributed: {version: 52ce844, postgres: {host: a, credentialsSecret: {name: a}}}", want: "distributed.objectStorage: Required",
+		},
+		"NoSecret": {
+			reason: "Nobody gets in without.",
+			spec:   "mode: distributed\ndistributed: {version: 52ce844, postgres: {host: a}, objectStorage: {s3: {credentialsSecret: {name: a}}}}",
+			want:   "credentialsSecret: Required",
+		},
 
-		"Registry":          {reason: "A mirror.", spec: distributed("imageRegistry: mirror.example.com:5000/chroma/oss")},
-		"RegistryHost":      {reason: "A registry without a path.", spec: distributed("imageRegistry: mirror.example.com")},
-		"RegistrySlash":     {reason: "The name of the image follows after a slash of its own.", spec: distributed("imageRegistry: docker.io/chromadb/"), want: "imageRegistry must be"},
+		"Registry":     {reason: "A mirror.", spec: distributed("imageRegistry: mirror.example.com:5000/chroma/oss")},
+		"RegistryHost": {reason: "A registry without a path.", spec: distributed("imageRegistry: mirror.example.com")},
+		"RegistrySlash": {
+			reason: "The name of the image follows after a slash of its own.", spec: distributed("imageRegistry: docker.io/chromadb/"), want: "imageRegistry must be",
+		},
 		"RegistryTag":       {reason: "The version is the tag.", spec: distributed("imageRegistry: docker.io/chromadb:1"), want: "imageRegistry must be"},
 		"RegistryScheme":    {reason: "An image has no scheme.", spec: distributed("imageRegistry: https://docker.io/chromadb"), want: "imageRegistry must be"},
 		"RegistryUppercase": {reason: "Repositories are lowercase.", spec: distributed("imageRegistry: docker.io/ChromaDB"), want: "imageRegistry must be"},
@@ -161,7 +177,9 @@ func TestComponents(t *testing.T) {
 		"AllowReset":         {reason: "The frontend has one more field.", spec: distributed("frontend: {allowReset: true}")},
 		"Disk":               {reason: "For the cache.", spec: distributed("queryService: {resources: {requests: {ephemeral-storage: 1Gi}}}")},
 		"OtherLimit":         {reason: "The chart would drop it.", spec: distributed("sysdb: {resources: {limits: {example.com/gpu: 1}}}"), want: "only cpu, memory"},
-		"NegativeRequest":    {reason: "The API refuses such a Pod.", spec: distributed("queryService: {resources: {requests: {cpu: -1}}}"), want: "must be a quantity of at least 0"},
+		"NegativeRequest": {
+			reason: "The API refuses such a Pod.", spec: distributed("queryService: {resources: {requests: {cpu: -1}}}"), want: "must be a quantity of at least 0",
+		},
 	})
 }
 

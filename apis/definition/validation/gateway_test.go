@@ -18,7 +18,9 @@ func TestGateway(t *testing.T) {
 		"Empty":           {reason: "The function could not read the Chroma.", spec: with(`holdTimeout: ""`), want: duration},
 		"Negative":        {reason: "No time.", spec: with("holdTimeout: -5s"), want: duration},
 		"NegativeRequest": {reason: "No Pod would be valid.", spec: with("resources: {requests: {cpu: -1}}"), want: "must be a quantity of at least 0"},
-		"ReservedLabel":   {reason: "The Services select by it.", spec: with("podMetadata: {labels: {app.kubernetes.io/component: server}}"), want: "the function sets the labels"},
-		"Distributed":     {reason: "It stands before the frontends.", spec: distributed("") + "gateway: {}"},
+		"ReservedLabel": {
+			reason: "The Services select by it.", spec: with("podMetadata: {labels: {app.kubernetes.io/component: server}}"), want: "the function sets the labels",
+		},
+		"Distributed": {reason: "It stands before the frontends.", spec: distributed("") + "gateway: {}"},
 	})
 }

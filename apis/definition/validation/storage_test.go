@@ -23,17 +23,26 @@ func TestStorage(t *testing.T) {
 		"Boolean":       {reason: "No quantity either.", spec: "storage: {size: true}", want: "must be of type"},
 		"FloatingPoint": {reason: "Only whole numbers and strings are taken, as for every custom resource.", spec: "storage: {size: 1.5}", want: "must be of type"},
 
-		"Class":          {reason: "A StorageClass.", spec: "storage: {size: 1Gi, storageClass: fast.ssd-2}"},
-		"EmptyClass":     {reason: "The default class.", spec: `storage: {size: 1Gi, storageClass: ""}`},
-		"WrongClass":     {reason: "No name of Kubernetes.", spec: "storage: {size: 1Gi, storageClass: Fast SSD}", want: "name of a StorageClass"},
-		"SameClass":      {reason: "Nothing changes.", old: "storage: {size: 1Gi, storageClass: a}", spec: "storage: {size: 2Gi, storageClass: a}"},
-		"OtherClass":     {reason: "A PVC keeps its class.", old: "storage: {size: 1Gi, storageClass: a}", spec: "storage: {size: 1Gi, storageClass: b}", want: "storageClass cannot change"},
-		"ClassRemoved":   {reason: "The default class may be another.", old: "storage: {size: 1Gi, storageClass: a}", spec: "storage: {size: 1Gi}", want: "storageClass cannot change"},
-		"ClassAdded":     {reason: "The default class may be another.", old: "storage: {size: 1Gi}", spec: "storage: {size: 1Gi, storageClass: a}", want: "storageClass cannot change"},
-		"EmptyIsAbsent":  {reason: "Both mean the default class.", old: "storage: {size: 1Gi}", spec: `storage: {size: 1Gi, storageClass: ""}`},
-		"AbsentIsEmpty":  {reason: "Both mean the default class.", old: `storage: {size: 1Gi, storageClass: ""}`, spec: "storage: {size: 1Gi}"},
-		"StorageRemoved": {reason: "Nor can it be removed to come back with another class.", old: "storage: {size: 1Gi, storageClass: a}", spec: "{}", want: "needs storage.size"},
-		"Grown":          {reason: "A PVC can grow.", old: "storage: {size: 1Gi}", spec: "storage: {size: 2Gi}"},
+		"Class":      {reason: "A StorageClass.", spec: "storage: {size: 1Gi, storageClass: fast.ssd-2}"},
+		"EmptyClass": {reason: "The default class.", spec: `storage: {size: 1Gi, storageClass: ""}`},
+		"WrongClass": {reason: "No name of Kubernetes.", spec: "storage: {size: 1Gi, storageClass: Fast SSD}", want: "name of a StorageClass"},
+		"SameClass":  {reason: "Nothing changes.", old: "storage: {size: 1Gi, storageClass: a}", spec: "storage: {size: 2Gi, storageClass: a}"},
+		"OtherClass": {
+			reason: "A PVC keeps its class.",
+			old:    "storage: {size: 1Gi, storageClass: a}", spec: "storage: {size: 1Gi, storageClass: b}", want: "storageClass cannot change",
+		},
+		"ClassRemoved": {
+			reason: "The default class may be another.", old: "storage: {size: 1Gi, storageClass: a}", spec: "storage: {size: 1Gi}", want: "storageClass cannot change",
+		},
+		"ClassAdded": {
+			reason: "The default class may be another.", old: "storage: {size: 1Gi}", spec: "storage: {size: 1Gi, storageClass: a}", want: "storageClass cannot change",
+		},
+		"EmptyIsAbsent": {reason: "Both mean the default class.", old: "storage: {size: 1Gi}", spec: `storage: {size: 1Gi, storageClass: ""}`},
+		"AbsentIsEmpty": {reason: "Both mean the default class.", old: `storage: {size: 1Gi, storageClass: ""}`, spec: "storage: {size: 1Gi}"},
+		"StorageRemoved": {
+			reason: "Nor can it be removed to come back with another class.", old: "storage: {size: 1Gi, storageClass: a}", spec: "{}", want: "needs storage.size",
+		},
+		"Grown": {reason: "A PVC can grow.", old: "storage: {size: 1Gi}", spec: "storage: {size: 2Gi}"},
 		"Shrunk": {
 			reason: "A PVC cannot shrink, which the function reports: the size may be that of a PVC that is gone.",
 			old:    "storage: {size: 2Gi}", spec: "storage: {size: 1Gi}",

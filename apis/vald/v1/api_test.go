@@ -134,8 +134,12 @@ func TestAPIRefusesInvalidValdRelease(t *testing.T) {
 		// want is part of what the API server says. Empty: it accepts.
 		want string
 	}{
-		"DistanceType":         {"An enum of the ValdRelease API.", vald + "agent.ngt.distanceType", "euclid", "Unsupported value: \"euclid\": supported values: \"l1\""},
-		"ObjectType":           {"An enum of the ValdRelease API.", vald + "agent.ngt.objectType", "double", "Unsupported value: \"double\": supported values: \"float\""},
+		"DistanceType": {
+			"An enum of the ValdRelease API.", vald + "agent.ngt.distanceType", "euclid", "Unsupported value: \"euclid\": supported values: \"l1\"",
+		},
+		"ObjectType": {
+			"An enum of the ValdRelease API.", vald + "agent.ngt.objectType", "double", "Unsupported value: \"double\": supported values: \"float\"",
+		},
 		"LogLevelOfDefaults":   {"An enum of the ValdRelease API.", vald + "defaults.logLevel", "trace", "Unsupported value: \"trace\""},
 		"LogLevelOfAgent":      {"An enum of the ValdRelease API.", vald + "agent.logLevel", "trace", "Unsupported value: \"trace\""},
 		"LogLevelOfGateway":    {"An enum of the ValdRelease API.", vald + "gateway.logLevel", "trace", "Unsupported value: \"trace\""},
@@ -147,16 +151,24 @@ func TestAPIRefusesInvalidValdRelease(t *testing.T) {
 		"Dimension":            {"NGT needs two dimensions.", vald + "agent.ngt.dimension", 1, "should be greater than or equal to 2"},
 		"ServiceType":          {"An enum of the ValdRelease API.", vald + "gateway.serviceType", "ExternalName", "Unsupported value: \"ExternalName\""},
 		"DiscovererKind":       {"An enum of the ValdRelease API.", vald + "discoverer.kind", "StatefulSet", "Unsupported value: \"StatefulSet\""},
-		"NegativeReplicas":     {"minReplicas has a minimum in the ValdRelease API.", "spec.infrastructure.0.nodePools.agent.replicas", -1, "should be greater than or equal to 0"},
-		"NoGeneralPool":        {"The gateway, the discoverer and the index manager need one.", "spec.infrastructure.0.nodePools.general", nil, "a pool named general is required"},
-		"EmptyAgentPool":       {"The function warns about it.", "spec.infrastructure.0.nodePools.agent.replicas", 0, ""},
-		"CPUIsNoQuantity":      {"It would count as 0.", "spec.infrastructure.0.nodePools.agent.machineResource.cpu", "eight", "must be a quantity that is not negative"},
-		"MemoryIsNegative":     {"Agents would request less than nothing.", "spec.infrastructure.0.nodePools.agent.machineResource.memory", "-1Gi", "must be a quantity that is not negative"},
-		"RoleIsNoLabel":        {"The ValdRelease would be refused for its labels.", "spec.infrastructure.0.role", "hot and cold", "must be a valid label value"},
-		"TypeIsNoLabel":        {"The ValdRelease would be refused for its labels.", "spec.infrastructure.0.type", "-", "must be a valid label value"},
-		"NameIsIllegal":        {"The ValdRelease would be refused for its name.", "spec.infrastructure.0.clusters.0.name", "Cluster_A", "must be valid in the name of an object"},
-		"NameIsEmpty":          {"The ValdRelease would have no name.", "spec.infrastructure.0.clusters.0.name", "", "must be at least 1 character"},
-		"NoID":                 {"Another system fills it in later.", "spec.infrastructure.0.clusters.0.id", nil, ""},
+		"NegativeReplicas": {
+			"minReplicas has a minimum in the ValdRelease API.", "spec.infrastructure.0.nodePools.agent.replicas", -1, "should be greater than or equal to 0",
+		},
+		"NoGeneralPool": {
+			"The gateway, the discoverer and the index manager need one.", "spec.infrastructure.0.nodePools.general", nil, "a pool named general is required",
+		},
+		"EmptyAgentPool":  {"The function warns about it.", "spec.infrastructure.0.nodePools.agent.replicas", 0, ""},
+		"CPUIsNoQuantity": {"It would count as 0.", "spec.infrastructure.0.nodePools.agent.machineResource.cpu", "eight", "must be a quantity that is not negative"},
+		"MemoryIsNegative": {
+			"Agents would request less than nothing.", "spec.infrastructure.0.nodePools.agent.machineResource.memory", "-1Gi", "must be a quantity that is not negative",
+		},
+		"RoleIsNoLabel": {"The ValdRelease would be refused for its labels.", "spec.infrastructure.0.role", "hot and cold", "must be a valid label value"},
+		"TypeIsNoLabel": {"The ValdRelease would be refused for its labels.", "spec.infrastructure.0.type", "-", "must be a valid label value"},
+		"NameIsIllegal": {
+			"The ValdRelease would be refused for its name.", "spec.infrastructure.0.clusters.0.name", "Cluster_A", "must be valid in the name of an object",
+		},
+		"NameIsEmpty": {"The ValdRelease would have no name.", "spec.infrastructure.0.clusters.0.name", "", "must be at least 1 character"},
+		"NoID":        {"Another system fills it in later.", "spec.infrastructure.0.clusters.0.id", nil, ""},
 		"SameNameInOneEntry": {"Both would give one ValdRelease.", "spec.infrastructure.0.clusters",
 			[]any{map[string]any{"id": "1", "name": "a"}, map[string]any{"id": "2", "name": "a"}}, "the name of a cluster must be unique"},
 		"NoClusters":           {"The status says it.", "spec.infrastructure.0.clusters", []any{}, ""},

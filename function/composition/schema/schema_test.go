@@ -52,7 +52,8 @@ func TestFit(t *testing.T) {
 	encoded := map[string]any{
 		"phase": "Ready", "dataAhead": true,
 		"retries":    []any{map[string]any{"role": "pod", "attempts": "1"}, map[string]any{"role": "pvc", "attempts": "2"}},
-		"components": map[string]any{"sysdb": map[string]any{"ready": "1", "members": "2"}}, "labels": map[string]any{"a": "b"}, "raw": map[string]any{"any": "thing"},
+		"components": map[string]any{"sysdb": map[string]any{"ready": "1", "members": "2"}},
+		"labels":     map[string]any{"a": "b"}, "raw": map[string]any{"any": "thing"},
 	}
 	ready := reconcile.Condition{Type: finding.ServerReady, Status: metav1.ConditionTrue, Reason: finding.PodReady}
 
@@ -151,10 +152,12 @@ func TestHas(t *testing.T) {
 		observed, wanted any
 		want             bool
 	}{
-		"Same":      {"Nothing is missing.", map[string]any{"a": "1"}, map[string]any{"a": "2"}, true},
-		"Missing":   {"The field is not there.", nil, map[string]any{"a": "1"}, false},
-		"Nested":    {"At any depth.", map[string]any{"a": map[string]any{}}, map[string]any{"a": map[string]any{"b": "1"}}, false},
-		"List":      {"Items that are there on both sides.", map[string]any{"a": []any{map[string]any{}}}, map[string]any{"a": []any{map[string]any{"b": "1"}}}, false},
+		"Same":    {"Nothing is missing.", map[string]any{"a": "1"}, map[string]any{"a": "2"}, true},
+		"Missing": {"The field is not there.", nil, map[string]any{"a": "1"}, false},
+		"Nested":  {"At any depth.", map[string]any{"a": map[string]any{}}, map[string]any{"a": map[string]any{"b": "1"}}, false},
+		"List": {
+			"Items that are there on both sides.", map[string]any{"a": []any{map[string]any{}}}, map[string]any{"a": []any{map[string]any{"b": "1"}}}, false,
+		},
 		"MoreItems": {"Another number of items is another value.", map[string]any{"a": []any{}}, map[string]any{"a": []any{map[string]any{"b": "1"}}}, true},
 	}
 	for name, tc := range cases {

@@ -22,10 +22,22 @@ func TestChecksPrecedeCreation(t *testing.T) {
 		bucket   finding.Reason
 		creates  bool
 	}{
-		"Good":          {reason: "both work", checks: distributed.Checks{Postgres: good, ObjectStorage: good}, postgres: finding.CheckPassed, bucket: finding.CheckPassed, creates: true},
-		"Pending":       {reason: "the answer of a slow check comes with the next reconciliation", checks: distributed.Checks{Postgres: good}, postgres: finding.CheckPassed, bucket: finding.CheckPending},
-		"PostgresFails": {reason: "nothing is created before Postgres can be used", checks: distributed.Checks{Postgres: bad, ObjectStorage: good}, postgres: finding.Unreachable, bucket: finding.CheckPassed},
-		"BucketFails":   {reason: "nor before the bucket can be used", checks: distributed.Checks{Postgres: good, ObjectStorage: bad}, postgres: finding.CheckPassed, bucket: finding.Unreachable},
+		"Good": {
+			reason: "both work",
+			checks: distributed.Checks{Postgres: good, ObjectStorage: good}, postgres: finding.CheckPassed, bucket: finding.CheckPassed, creates: true,
+		},
+		"Pending": {
+			reason: "the answer of a slow check comes with the next reconciliation",
+			checks: distributed.Checks{Postgres: good}, postgres: finding.CheckPassed, bucket: finding.CheckPending,
+		},
+		"PostgresFails": {
+			reason: "nothing is created before Postgres can be used",
+			checks: distributed.Checks{Postgres: bad, ObjectStorage: good}, postgres: finding.Unreachable, bucket: finding.CheckPassed,
+		},
+		"BucketFails": {
+			reason: "nor before the bucket can be used",
+			checks: distributed.Checks{Postgres: good, ObjectStorage: bad}, postgres: finding.CheckPassed, bucket: finding.Unreachable,
+		},
 		"Disabled": {reason: "rendering in CI checks nothing", change: func(c *cluster) { c.Settings.Checks.Disabled = true },
 			postgres: finding.CheckDisabled, bucket: finding.CheckDisabled, creates: true},
 		"NoSecret": {reason: "the Secret of another namespace does not count", change: func(c *cluster) { delete(c.Objects, "Secret/pg") },
@@ -38,7 +50,8 @@ func TestChecksPrecedeCreation(t *testing.T) {
 			c.Settings.Checks.Disabled = true
 			c.secret("pg", map[string]string{"username": "a", "password": "b@elsewhere/"})
 		}, postgres: finding.InvalidCredentials, bucket: finding.CheckDisabled},
-		"URL": {reason: "the migration's URL has the password unescaped", change: func(c *cluster) { c.secret("pg", map[string]string{"username": "a", "password": "b$(reboot)"}) },
+		"URL": {reason: "the migration's URL has the password unescaped",
+			change: func(c *cluster) { c.secret("pg", map[string]string{"username": "a", "password": "b$(reboot)"}) },
 			checks: distributed.Checks{Postgres: good, ObjectStorage: good}, postgres: finding.InvalidCredentials, bucket: finding.CheckPassed},
 		"LineEnd": {reason: "a key with the line end of a file signs nothing", change: func(c *cluster) {
 			c.secret("s3", map[string]string{"accessKeyId": "a", "secretAccessKey": "b\n"})
@@ -116,8 +129,10 @@ func TestAskGivesTargetsWithCredentials(t *testing.T) {
 	}
 	got, _ := distributed.Ask(c.Request(first.Requirements))
 	want := distributed.Targets{
-		Postgres:      &distributed.PostgresTarget{Host: "postgres", Port: 5432, Database: "sysdb", SSLMode: "disable", Username: "chroma", Password: "s3cret"},
-		ObjectStorage: &distributed.BucketTarget{Endpoint: "http://10.0.0.1:9000", Bucket: "chroma-storage", Region: "us-east-1", AccessKeyID: "AKIA", SecretAccessKey: "a/b+c"},
+		Postgres: &distributed.PostgresTarget{Host: "postgres", Port: 5432, Database: "sysdb", SSLMode: "disable", Username: "chroma", Password: "s3cret"},
+		ObjectStorage: &distributed.BucketTarget{
+			Endpoint: "http://10.0.0.1:9000", Bucket: "chroma-storage", Region: "us-east-1", AccessKeyID: "AKIA", SecretAccessKey: "a/b+c",
+		},
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("the targets are asked the way Chroma asks: -want, +got:\n%s", diff)

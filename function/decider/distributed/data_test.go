@@ -22,18 +22,40 @@ func TestDataIsIdentifiedByContent(t *testing.T) {
 		want     finding.Reason
 		command  string
 	}{
-		"Unchanged":   {reason: "the first reconciliation after an update of the function", change: func(*cluster) {}, want: finding.NotBlocked},
-		"OtherName":   {reason: "Postgres reports the same database", recorded: "7/sysdb", change: func(c *cluster) { postgres(c)["host"] = "alias" }, want: finding.NotBlocked},
-		"OtherServer": {reason: "Postgres reports another one", recorded: "7/sysdb", change: func(c *cluster) { postgres(c)["host"], c.checks.Database = "other", "8/sysdb" }, want: finding.DataChange, command: "--from postgres:5432/sysdb --to other:5432/sysdb"},
-		"Replaced":    {reason: "another server has the address now", recorded: "7/sysdb", change: func(c *cluster) { c.checks.Database = "8/sysdb" }, want: finding.DataChange, command: "--from 7/sysdb --to 8/sysdb"},
-		"NotReported": {reason: "only the addresses can be compared", change: func(c *cluster) { postgres(c)["host"] = "alias" }, want: finding.DataChange, command: "--from postgres:5432/sysdb --to alias:5432/sysdb"},
+		"Unchanged": {reason: "the first reconciliation after an update of the function", change: func(*cluster) {}, want: finding.NotBlocked},
+		"OtherName": {
+			reason: "Postgres reports the same database", recorded: "7/sysdb", change: func(c *cluster) { postgres(c)["host"] = "alias" }, want: finding.NotBlocked,
+		},
+		"OtherServer": {
+			reason: "Postgres reports another one", recorded: "7/sysdb", change: func(c *cluster) { postgres(c)["host"], c.checks.Database = "other", "8/sysdb" },
+			want: finding.DataChange, command: "--from postgres:5432/sysdb --to other:5432/sysdb",
+		},
+		"Replaced": {
+			reason:   "another server has the address now",
+			recorded: "7/sysdb", change: func(c *cluster) { c.checks.Database = "8/sysdb" }, want: finding.DataChange, command: "--from 7/sysdb --to 8/sysdb",
+		},
+		"NotReported": {
+			reason: "only the addresses can be compared",
+			change: func(c *cluster) { postgres(c)["host"] = "alias" }, want: finding.DataChange, command: "--from postgres:5432/sysdb --to alias:5432/sysdb",
+		},
 		"NotChecked": {reason: "the check shows whether only the address is new", recorded: "7/sysdb", change: func(c *cluster) {
 			postgres(c)["host"], c.checks.Postgres, c.checks.Database = "alias", finding.Finding{}, ""
 		}, want: finding.WaitingForChecks},
-		"Failing":         {reason: "a check that fails later blocks nothing", recorded: "7/sysdb", change: func(c *cluster) { c.checks.Postgres, c.checks.Database = finding.New(finding.Timeout, nil), "" }, want: finding.NotBlocked},
-		"BucketOtherName": {reason: "the endpoint has the same objects", change: func(c *cluster) { store(c)["endpoint"], c.checks.SameBucket = "http://alias:9000", true }, want: finding.NotBlocked},
-		"BucketSlash":     {reason: "a slash at the end means nothing", change: func(c *cluster) { store(c)["endpoint"] = "http://10.0.0.1:9000/" }, want: finding.NotBlocked},
-		"BucketOther":     {reason: "another bucket", change: func(c *cluster) { store(c)["bucket"] = "other" }, want: finding.DataChange, command: "--from http://10.0.0.1:9000/chroma-storage --to http://10.0.0.1:9000/other"},
+		"Failing": {
+			reason:   "a check that fails later blocks nothing",
+			recorded: "7/sysdb", change: func(c *cluster) { c.checks.Postgres, c.checks.Database = finding.New(finding.Timeout, nil), "" }, want: finding.NotBlocked,
+		},
+		"BucketOtherName": {
+			reason: "the endpoint has the same objects",
+			change: func(c *cluster) { store(c)["endpoint"], c.checks.SameBucket = "http://alias:9000", true }, want: finding.NotBlocked,
+		},
+		"BucketSlash": {
+			reason: "a slash at the end means nothing", change: func(c *cluster) { store(c)["endpoint"] = "http://10.0.0.1:9000/" }, want: finding.NotBlocked,
+		},
+		"BucketOther": {
+			reason: "another bucket", change: func(c *cluster) { store(c)["bucket"] = "other" }, want: finding.DataChange,
+			command: "--from http://10.0.0.1:9000/chroma-storage --to http://10.0.0.1:9000/other",
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -175,22 +175,45 @@ func TestDowngradeNeedsPermission(t *testing.T) {
 		allow   string
 		want    finding.Reason
 	}{
-		"Fresh":          {reason: "an empty database has no revision", version: "93652ec", want: finding.NotBlocked},
-		"Own":            {reason: "a revision that the version knows", version: "93652ec", revised: "20260619150000", want: finding.NotBlocked},
-		"Newer":          {reason: "without a history the database is asked, and has a revision that this version does not know", version: "93652ec", revised: "20270101000000", want: finding.PostgresNewer},
-		"NewerOrOwn":     {reason: "upstream has this revision, and nobody knows whether 52ce844 has it", version: "52ce844", revised: "20260910120000", want: finding.NotBlocked},
-		"NewerAllowed":   {reason: "a user knows better", version: "93652ec", revised: "20270101000000", allow: "true", want: finding.DowngradeAllowed},
-		"Upgrade":        {reason: "a version after the last", version: "52ce844", history: []any{"93652ec"}, want: finding.NotBlocked},
-		"Same":           {reason: "the last version itself, whatever the database says", version: "93652ec", history: []any{"93652ec"}, revised: "20270101000000", want: finding.NotBlocked},
-		"Downgrade":      {reason: "going back to one before the last", version: "93652ec", history: []any{"93652ec", "52ce844"}, want: finding.Downgrade},
-		"Older":          {reason: "an older version that never ran here", version: "93652ec", history: []any{"52ce844"}, want: finding.Downgrade},
-		"AfterUnknown":   {reason: "a version that this function does not know is newer than all it knows", version: "52ce844", history: []any{"52ce844", "fffffff"}, want: finding.Downgrade},
-		"Unknown":        {reason: "one that this function does not know may be newer, as long as the database does not say", version: "52ce844", history: []any{"fffffff"}, want: finding.Downgrade},
-		"UnknownNewer":   {reason: "it is newer: a function that was rolled back must not start an older Chroma on its data", version: "52ce844", history: []any{"fffffff"}, revised: "20270101000000", want: finding.PostgresNewer},
-		"UnknownOlder":   {reason: "it is older: a later function has dropped it", version: "52ce844", history: []any{"fffffff"}, revised: "20250101000000", want: finding.NotBlocked},
-		"Allowed":        {reason: "the annotation allows it", version: "93652ec", history: []any{"93652ec", "52ce844"}, allow: "true", want: finding.DowngradeAllowed},
-		"OnlyTrueCounts": {reason: "only the exact value true counts", version: "93652ec", history: []any{"93652ec", "52ce844"}, allow: "yes", want: finding.Downgrade},
-		"OtherDatabase":  {reason: "the data is in another database", version: "93652ec", history: []any{"52ce844"}, of: "elsewhere:5432/sysdb", want: finding.DataChange},
+		"Fresh": {reason: "an empty database has no revision", version: "93652ec", want: finding.NotBlocked},
+		"Own":   {reason: "a revision that the version knows", version: "93652ec", revised: "20260619150000", want: finding.NotBlocked},
+		"Newer": {
+			reason:  "without a history the database is asked, and has a revision that this version does not know",
+			version: "93652ec", revised: "20270101000000", want: finding.PostgresNewer,
+		},
+		"NewerOrOwn": {
+			reason: "upstream has this revision, and nobody knows whether 52ce844 has it", version: "52ce844", revised: "20260910120000", want: finding.NotBlocked,
+		},
+		"NewerAllowed": {reason: "a user knows better", version: "93652ec", revised: "20270101000000", allow: "true", want: finding.DowngradeAllowed},
+		"Upgrade":      {reason: "a version after the last", version: "52ce844", history: []any{"93652ec"}, want: finding.NotBlocked},
+		"Same": {
+			reason:  "the last version itself, whatever the database says",
+			version: "93652ec", history: []any{"93652ec"}, revised: "20270101000000", want: finding.NotBlocked,
+		},
+		"Downgrade": {reason: "going back to one before the last", version: "93652ec", history: []any{"93652ec", "52ce844"}, want: finding.Downgrade},
+		"Older":     {reason: "an older version that never ran here", version: "93652ec", history: []any{"52ce844"}, want: finding.Downgrade},
+		"AfterUnknown": {
+			reason:  "a version that this function does not know is newer than all it knows",
+			version: "52ce844", history: []any{"52ce844", "fffffff"}, want: finding.Downgrade,
+		},
+		"Unknown": {
+			reason:  "one that this function does not know may be newer, as long as the database does not say",
+			version: "52ce844", history: []any{"fffffff"}, want: finding.Downgrade,
+		},
+		"UnknownNewer": {
+			reason:  "it is newer: a function that was rolled back must not start an older Chroma on its data",
+			version: "52ce844", history: []any{"fffffff"}, revised: "20270101000000", want: finding.PostgresNewer,
+		},
+		"UnknownOlder": {
+			reason: "it is older: a later function has dropped it", version: "52ce844", history: []any{"fffffff"}, revised: "20250101000000", want: finding.NotBlocked,
+		},
+		"Allowed": {reason: "the annotation allows it", version: "93652ec", history: []any{"93652ec", "52ce844"}, allow: "true", want: finding.DowngradeAllowed},
+		"OnlyTrueCounts": {
+			reason: "only the exact value true counts", version: "93652ec", history: []any{"93652ec", "52ce844"}, allow: "yes", want: finding.Downgrade,
+		},
+		"OtherDatabase": {
+			reason: "the data is in another database", version: "93652ec", history: []any{"52ce844"}, of: "elsewhere:5432/sysdb", want: finding.DataChange,
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -36,9 +36,18 @@ func TestOneChromaPerNamespace(t *testing.T) {
 		"TakenBehind": {reason: "the other one stands behind a claim", owners: ownedBy("XChroma", "other-x7", "2"), want: finding.DistributedNamespaceTaken},
 		"Stranger":    {reason: "an account of another user is not taken over", want: finding.NameConflict},
 		"Controlled":  {reason: "nor is one of another controller", owners: ownedBy("ReplicaSet", "a", "2"), want: finding.NameConflict},
-		"Predecessor": {reason: "a Chroma of this name that is gone leaves its account to the garbage collector", owners: ownedBy("Chroma", "demo", "2"), want: finding.WaitingForPredecessor},
-		"Going":       {reason: "an account that is being deleted is waited for", labels: map[string]string{v1alpha1.LabelChroma: "demo"}, going: true, want: finding.WaitingForPredecessor},
-		"Orphan":      {reason: "what kubectl delete --cascade=orphan left behind is ours again", labels: map[string]string{v1alpha1.LabelChroma: "demo"}, want: finding.FoundationPending, takes: true},
+		"Predecessor": {
+			reason: "a Chroma of this name that is gone leaves its account to the garbage collector",
+			owners: ownedBy("Chroma", "demo", "2"), want: finding.WaitingForPredecessor,
+		},
+		"Going": {
+			reason: "an account that is being deleted is waited for",
+			labels: map[string]string{v1alpha1.LabelChroma: "demo"}, going: true, want: finding.WaitingForPredecessor,
+		},
+		"Orphan": {
+			reason: "what kubectl delete --cascade=orphan left behind is ours again",
+			labels: map[string]string{v1alpha1.LabelChroma: "demo"}, want: finding.FoundationPending, takes: true,
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -134,7 +143,9 @@ func TestExistingMemberListIsNotEmptied(t *testing.T) {
 // While it is being deleted, the function leaves it out.
 func TestDeletedObjectIsCreatedAgain(t *testing.T) {
 	skip.Below(t, level.Merge)
-	for _, role := range []string{workloadRole(chart.QueryService), "service-sysdb", "memberlist-query-service-memberlist", "serviceaccount-sysdb-serviceaccount"} {
+	for _, role := range []string{
+		workloadRole(chart.QueryService), "service-sysdb", "memberlist-query-service-memberlist", "serviceaccount-sysdb-serviceaccount",
+	} {
 		t.Run(role, func(t *testing.T) {
 			c := running(t, "52ce844")
 			now := metav1.NewTime(c.Now)

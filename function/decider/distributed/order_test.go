@@ -218,7 +218,9 @@ func TestConfigChangeRestartsItsReaders(t *testing.T) {
 		c.settle()
 	}
 	after := generationsOf(c)
-	for _, name := range []string{chart.SysDB, chart.LogService, chart.QueryService, chart.CompactionService, chart.GarbageCollector, chart.WorkQueue, chart.FnConsumer} {
+	for _, name := range []string{
+		chart.SysDB, chart.LogService, chart.QueryService, chart.CompactionService, chart.GarbageCollector, chart.WorkQueue, chart.FnConsumer,
+	} {
 		if role := workloadRole(name); before[role] == after[role] {
 			t.Errorf("%s reads the bucket and does not roll", name)
 		}

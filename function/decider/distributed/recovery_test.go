@@ -95,7 +95,8 @@ func TestWorkQueueStuckAfterRestart(t *testing.T) {
 	annotations[v1alpha1.Group+"/restarted-at"] = at
 	c.Resource(role).SetAnnotations(annotations)
 	c.pass()
-	if got := c.condition(finding.ServerReady); got.Reason != finding.RolloutStuck || !strings.Contains(got.Message, "kubectl delete pod work-queue-service-0 -n vectors") {
+	if got := c.condition(finding.ServerReady); got.Reason != finding.RolloutStuck ||
+		!strings.Contains(got.Message, "kubectl delete pod work-queue-service-0 -n vectors") {
 		t.Errorf("it names the Pod and the command, got %+v", got)
 	}
 }

@@ -22,7 +22,8 @@ func TestRefusedWriteWaitsForItsRetry(t *testing.T) {
 	c.settle()
 	refuse := func() {
 		delete(c.Objects, c.Refs[role])
-		c.SetSynced("False", `cannot compose resources: cannot apply composed resource "deployment-sysdb": deployments.apps "sysdb" is forbidden: exceeded quota: few`)
+		c.SetSynced("False",
+			`cannot compose resources: cannot apply composed resource "deployment-sysdb": deployments.apps "sysdb" is forbidden: exceeded quota: few`)
 	}
 	refuse()
 	c.pass()
@@ -69,7 +70,8 @@ func TestInvalidWriteKeepsObject(t *testing.T) {
 	if before["deployment-rust-frontend-service"] != generationsOf(c)["deployment-rust-frontend-service"] || len(c.Resources()) != 66 {
 		t.Errorf("the observed objects stay until the next try")
 	}
-	if got := c.condition(finding.UpgradeBlocked); got.Reason != finding.WriteRefused || !strings.Contains(got.Message, "kubectl events --for=chroma.chroma.chromadotnet.org/demo -n vectors") {
+	if got := c.condition(finding.UpgradeBlocked); got.Reason != finding.WriteRefused ||
+		!strings.Contains(got.Message, "kubectl events --for=chroma.chroma.chromadotnet.org/demo -n vectors") {
 		t.Errorf("it is reported, with the place of the API's words, got %+v", got)
 	}
 }

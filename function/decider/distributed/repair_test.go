@@ -54,7 +54,8 @@ func TestWorkQueueRestartsOncePerIncident(t *testing.T) {
 		t.Fatalf("the work queue is restarted by replicas 0: a template change does not replace a Pod that never got ready")
 	}
 	want := c.condition(finding.Repaired)
-	if want.Status != metav1.ConditionTrue || want.Reason != finding.WorkQueueRestarted || !strings.Contains(want.Message, "restarted the work queue at 2026-11-01T12:03:00Z") {
+	if want.Status != metav1.ConditionTrue || want.Reason != finding.WorkQueueRestarted ||
+		!strings.Contains(want.Message, "restarted the work queue at 2026-11-01T12:03:00Z") {
 		t.Errorf("the restart is told with its time, got %+v", want)
 	}
 
@@ -394,7 +395,8 @@ func TestFailedRestartNamesPodAndCommand(t *testing.T) {
 		t.Errorf("it loads, got %+v", got)
 	}
 	c.after(80 * time.Second)
-	if got := c.condition(finding.ServerReady); got.Reason != finding.RolloutStuck || !strings.HasSuffix(got.Message, "kubectl delete pod work-queue-service-0 -n vectors") {
+	if got := c.condition(finding.ServerReady); got.Reason != finding.RolloutStuck ||
+		!strings.HasSuffix(got.Message, "kubectl delete pod work-queue-service-0 -n vectors") {
 		t.Errorf("it names the Pod and the command, got %+v", got)
 	}
 }

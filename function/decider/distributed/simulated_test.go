@@ -132,7 +132,9 @@ func TestSystemOnRealServerSideApply(t *testing.T) {
 	if got := s.ready("demo"); !strings.HasPrefix(got, "True ComponentsReady") {
 		t.Fatalf("the system gets ready, got %s", got)
 	}
-	want := map[string]int{"ConfigMap": 7, "Deployment": 3, "StatefulSet": 5, "Job": 1, "MemberList": 4, "Role": 6, "RoleBinding": 21, "Service": 6, "ServiceAccount": 8}
+	want := map[string]int{
+		"ConfigMap": 7, "Deployment": 3, "StatefulSet": 5, "Job": 1, "MemberList": 4, "Role": 6, "RoleBinding": 21, "Service": 6, "ServiceAccount": 8,
+	}
 	if diff := cmp.Diff(want, s.kinds()); diff != "" {
 		t.Errorf("the objects of the chart: -want, +got:\n%s", diff)
 	}

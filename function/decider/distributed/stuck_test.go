@@ -39,17 +39,27 @@ func TestServerReadyExplainsPod(t *testing.T) {
 		"Unschedulable": {reason: "the scheduler's message", status: map[string]any{"conditions": []any{
 			map[string]any{"type": "PodScheduled", "status": "False", "message": "0/3 nodes are available."},
 		}}, want: finding.Unschedulable, fact: "query-service-0", detail: "0/3 nodes are available."},
-		"IPv6":        {reason: "no setting helps", status: map[string]any{"podIP": "fd00::10"}, want: finding.IPv6Unsupported, detail: "Pod query-service-0"},
-		"Pull":        {reason: "the image cannot be pulled", status: waiting("ImagePullBackOff"), want: finding.ImagePullBackOff, fact: "docker.io/chromadb/query-service:52ce844"},
-		"Config":      {reason: "a Secret is missing, perhaps", status: waiting("CreateContainerConfigError"), want: finding.ContainerError, fact: "query-service-0", detail: "CreateContainerConfigError"},
+		"IPv6": {reason: "no setting helps", status: map[string]any{"podIP": "fd00::10"}, want: finding.IPv6Unsupported, detail: "Pod query-service-0"},
+		"Pull": {
+			reason: "the image cannot be pulled", status: waiting("ImagePullBackOff"), want: finding.ImagePullBackOff, fact: "docker.io/chromadb/query-service:52ce844",
+		},
+		"Config": {
+			reason: "a Secret is missing, perhaps",
+			status: waiting("CreateContainerConfigError"), want: finding.ContainerError, fact: "query-service-0", detail: "CreateContainerConfigError",
+		},
 		"OutOfMemory": {reason: "its limit is too low", status: ended(137, "OOMKilled", ""), want: finding.OOMKilled, fact: "query-service-0"},
 		"PullForInit": {
 			reason: "the init container has the same image", want: finding.ImagePullBackOff,
 			status: map[string]any{"initContainerStatuses": waiting("ImagePullBackOff")["containerStatuses"]},
 		},
-		"NoAVX512":  {reason: "exit code 132 is SIGILL", status: ended(132, "Error", ""), want: finding.IllegalInstruction, fact: "query-service-0", detail: "AVX-512"},
-		"Completed": {reason: "Chroma's services exit 0 when their configuration is not valid", status: ended(0, "Completed", ""), want: finding.Completed, fact: "query-service-0"},
-		"Crash":     {reason: "what the container said last", status: ended(1, "Error", "no bucket"), want: finding.CrashLoopBackOff, fact: "1", detail: "no bucket"},
+		"NoAVX512": {
+			reason: "exit code 132 is SIGILL", status: ended(132, "Error", ""), want: finding.IllegalInstruction, fact: "query-service-0", detail: "AVX-512",
+		},
+		"Completed": {
+			reason: "Chroma's services exit 0 when their configuration is not valid",
+			status: ended(0, "Completed", ""), want: finding.Completed, fact: "query-service-0",
+		},
+		"Crash": {reason: "what the container said last", status: ended(1, "Error", "no bucket"), want: finding.CrashLoopBackOff, fact: "1", detail: "no bucket"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -133,12 +143,14 @@ func TestRefusedPodsAreReported(t *testing.T) {
 		c.pass()
 	}
 	gone(set, "query-service")
-	if got := c.condition(finding.ServerReady); !strings.HasSuffix(got.Message, "It has no Pod yet.") || !fixes(got, "kubectl describe statefulset/query-service -n vectors") {
+	if got := c.condition(finding.ServerReady); !strings.HasSuffix(got.Message, "It has no Pod yet.") ||
+		!fixes(got, "kubectl describe statefulset/query-service -n vectors") {
 		t.Errorf("a StatefulSet, got %+v", got)
 	}
 	c.rollOut(c.Resource(set))
 	gone(deployment, "rust-frontend-service")
-	if got := c.condition(finding.ServerReady); !strings.HasSuffix(got.Message, "It has no Pod yet.") || !fixes(got, "kubectl describe deployment/rust-frontend-service -n vectors") {
+	if got := c.condition(finding.ServerReady); !strings.HasSuffix(got.Message, "It has no Pod yet.") ||
+		!fixes(got, "kubectl describe deployment/rust-frontend-service -n vectors") {
 		t.Errorf("a Deployment, got %+v", got)
 	}
 	c.Resource(deployment).Object["status"].(map[string]any)["conditions"] = []any{map[string]any{
@@ -155,7 +167,8 @@ func TestRefusedPodsAreReported(t *testing.T) {
 	for range 3 {
 		c.pass()
 	}
-	if got := c.condition(finding.ServerReady); !strings.HasSuffix(got.Message, "It has no Pod yet.") || !fixes(got, "kubectl describe job/sysdb-migration-52ce844 -n vectors") {
+	if got := c.condition(finding.ServerReady); !strings.HasSuffix(got.Message, "It has no Pod yet.") ||
+		!fixes(got, "kubectl describe job/sysdb-migration-52ce844 -n vectors") {
 		t.Errorf("a Job, got %+v", got)
 	}
 }
@@ -171,7 +184,9 @@ func TestStartingPodIsNotStuck(t *testing.T) {
 		"Starting": func() { pod.SetCreationTimestamp(metav1.NewTime(c.Now)); pod.Object["status"] = map[string]any{} },
 		"NotReady": func() {
 			pod.SetCreationTimestamp(metav1.NewTime(c.Now.Add(-time.Hour)))
-			pod.Object["status"] = map[string]any{"conditions": []any{map[string]any{"type": "Ready", "status": "False", "lastTransitionTime": c.Now.Format(time.RFC3339)}}}
+			pod.Object["status"] = map[string]any{
+				"conditions": []any{map[string]any{"type": "Ready", "status": "False", "lastTransitionTime": c.Now.Format(time.RFC3339)}},
+			}
 		},
 	} {
 		since()

@@ -37,19 +37,28 @@ func TestServerWaitsBrieflyForAgent(t *testing.T) {
 		injected *corev1.ContainerStatus // by a webhook
 		want     string
 	}{
-		"Mounting":     {reason: "A volume can take minutes to attach.", prepare: corev1.ContainerStatus{State: initializing}},
-		"Pulling":      {reason: "The image is small.", ready: 29, prepare: corev1.ContainerStatus{State: initializing}},
-		"SlowRegistry": {reason: "A registry that does not answer gives no error for minutes.", ready: 31, prepare: corev1.ContainerStatus{State: initializing}, want: "The agent did not start (Timeout)."},
-		"NoImage":      {reason: "The kubelet tries again forever.", ready: 31, prepare: corev1.ContainerStatus{State: waiting("ImagePullBackOff")}, want: "The agent did not start (ImagePullBackOff)."},
-		"Repairing":    {reason: "A large volume takes long.", ready: 600, prepare: corev1.ContainerStatus{State: running}},
-		"JustCrashed":  {reason: "The next attempt can succeed: the volume has the cause of the crash.", ready: 600, prepare: corev1.ContainerStatus{State: exited(137, 1, "")}},
-		"Crashed":      {reason: "It crashes again and again.", ready: 60, prepare: crashed, want: "The agent did not start (CrashLoopBackOff)."},
-		"Refused":      {reason: "The agent refused the version. This is not a failure of the agent.", ready: 600, prepare: refused},
-		"Prepared":     {reason: "The server starts next.", ready: 600, prepare: corev1.ContainerStatus{State: exited(0, 60, "")}},
-		"Running":      {reason: "A server that runs does not need the agent.", ready: 600, prepare: crashed, server: running},
-		"Injected":     {reason: "A Pod without the agent would wait for it, too.", ready: 60, prepare: corev1.ContainerStatus{State: initializing}, injected: &crashed},
+		"Mounting": {reason: "A volume can take minutes to attach.", prepare: corev1.ContainerStatus{State: initializing}},
+		"Pulling":  {reason: "The image is small.", ready: 29, prepare: corev1.ContainerStatus{State: initializing}},
+		"SlowRegistry": {
+			reason: "A registry that does not answer gives no error for minutes.",
+			ready:  31, prepare: corev1.ContainerStatus{State: initializing}, want: "The agent did not start (Timeout).",
+		},
+		"NoImage": {
+			reason: "The kubelet tries again forever.",
+			ready:  31, prepare: corev1.ContainerStatus{State: waiting("ImagePullBackOff")}, want: "The agent did not start (ImagePullBackOff).",
+		},
+		"Repairing": {reason: "A large volume takes long.", ready: 600, prepare: corev1.ContainerStatus{State: running}},
+		"JustCrashed": {
+			reason: "The next attempt can succeed: the volume has the cause of the crash.", ready: 600, prepare: corev1.ContainerStatus{State: exited(137, 1, "")},
+		},
+		"Crashed":  {reason: "It crashes again and again.", ready: 60, prepare: crashed, want: "The agent did not start (CrashLoopBackOff)."},
+		"Refused":  {reason: "The agent refused the version. This is not a failure of the agent.", ready: 600, prepare: refused},
+		"Prepared": {reason: "The server starts next.", ready: 600, prepare: corev1.ContainerStatus{State: exited(0, 60, "")}},
+		"Running":  {reason: "A server that runs does not need the agent.", ready: 600, prepare: crashed, server: running},
+		"Injected": {reason: "A Pod without the agent would wait for it, too.", ready: 60, prepare: corev1.ContainerStatus{State: initializing}, injected: &crashed},
 		"BehindMesh": {
-			reason: "The sidecar of a service mesh starts before the agent, and runs on.", ready: 60, prepare: crashed, want: "The agent did not start (CrashLoopBackOff).",
+			reason: "The sidecar of a service mesh starts before the agent, and runs on.",
+			ready:  60, prepare: crashed, want: "The agent did not start (CrashLoopBackOff).",
 			injected: &corev1.ContainerStatus{Started: new(true), State: running},
 		},
 	}
@@ -83,10 +92,22 @@ func TestLogOfRunningServer(t *testing.T) {
 		hadData        bool
 		want           finding.Reason
 	}{
-		"Incomplete": {reason: "The volume is almost full.", prepare: endedWith(objects.Prepare, 1, `{"state":"Intact"}`), watch: endedWith(objects.Watch, 2, incomplete), want: finding.LogIncomplete},
-		"Restarted":  {reason: "After a reboot of the node, prepare has completed the log.", prepare: endedWith(objects.Prepare, 3, `{"state":"Intact"}`), watch: endedWith(objects.Watch, 2, incomplete), want: finding.Intact},
-		"Crashed":    {reason: "A crash leaves no message.", prepare: endedWith(objects.Prepare, 1, `{"state":"Intact"}`), watch: endedWith(objects.Watch, 2, ""), want: finding.Intact},
-		"Missing":    {reason: "The lost data matters more.", prepare: endedWith(objects.Prepare, 1, `{"state":"Empty"}`), watch: endedWith(objects.Watch, 2, incomplete), hadData: true, want: finding.DataMissing},
+		"Incomplete": {
+			reason:  "The volume is almost full.",
+			prepare: endedWith(objects.Prepare, 1, `{"state":"Intact"}`), watch: endedWith(objects.Watch, 2, incomplete), want: finding.LogIncomplete,
+		},
+		"Restarted": {
+			reason:  "After a reboot of the node, prepare has completed the log.",
+			prepare: endedWith(objects.Prepare, 3, `{"state":"Intact"}`), watch: endedWith(objects.Watch, 2, incomplete), want: finding.Intact,
+		},
+		"Crashed": {
+			reason:  "A crash leaves no message.",
+			prepare: endedWith(objects.Prepare, 1, `{"state":"Intact"}`), watch: endedWith(objects.Watch, 2, ""), want: finding.Intact,
+		},
+		"Missing": {
+			reason:  "The lost data matters more.",
+			prepare: endedWith(objects.Prepare, 1, `{"state":"Empty"}`), watch: endedWith(objects.Watch, 2, incomplete), hadData: true, want: finding.DataMissing,
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

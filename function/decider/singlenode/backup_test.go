@@ -80,8 +80,11 @@ func TestBackupReady(t *testing.T) {
 		want       finding.Reason
 		says       string
 	}{
-		"None":      {reason: "The CronJob is new.", want: finding.BackupPending},
-		"Succeeded": {reason: "The Pod reports the result.", backups: []corev1.Pod{ended(350, corev1.PodSucceeded, result)}, want: finding.BackupSucceeded, says: "2026-12-18T03:00:05Z. It has 5,000 records in 3 collections (114 MiB)"},
+		"None": {reason: "The CronJob is new.", want: finding.BackupPending},
+		"Succeeded": {
+			reason: "The Pod reports the result.", backups: []corev1.Pod{ended(350, corev1.PodSucceeded, result)}, want: finding.BackupSucceeded,
+			says: "2026-12-18T03:00:05Z. It has 5,000 records in 3 collections (114 MiB)",
+		},
 		"PodDeleted": {
 			reason: "The status keeps the result.", want: finding.BackupSucceeded, says: "5,000 records",
 			change: func(a *assessment) { a.memory.backups.Complete = &chroma.BackupStatus{Snapshot: "abcd", Records: 5000} },
@@ -106,13 +109,17 @@ func TestBackupReady(t *testing.T) {
 			reason: "A backup ends the failure in the status.", want: finding.BackupSucceeded, backups: []corev1.Pod{ended(360, corev1.PodSucceeded, result)},
 			change: after(active(400, nil), ended(400, corev1.PodFailed, "wrong password")),
 		},
-		"FailedWithoutPod": {reason: "Kubernetes deletes the Pods of a Job after its deadline.", job: scheduled(5, ago(1500)), want: finding.BackupFailed, says: "without a result"},
-		"Evicted":          {reason: "The agent could not report.", backups: []corev1.Pod{evicted}, want: finding.BackupFailed, says: "ephemeral-storage"},
+		"FailedWithoutPod": {
+			reason: "Kubernetes deletes the Pods of a Job after its deadline.", job: scheduled(5, ago(1500)), want: finding.BackupFailed, says: "without a result",
+		},
+		"Evicted": {reason: "The agent could not report.", backups: []corev1.Pod{evicted}, want: finding.BackupFailed, says: "ephemeral-storage"},
 		"FailureOfPredecessor": {
 			reason: "The Pod of a deleted Chroma still exists.", backups: []corev1.Pod{evicted}, want: finding.BackupPending,
 			change: func(a *assessment) { a.chroma.CreationTimestamp = *ago(1) },
 		},
-		"StillOverdue": {reason: "The next Job hangs too.", job: active(1, nil), change: after(active(1440, nil)), want: finding.BackupOverdue, says: "2026-12-17T09:00:00Z"},
+		"StillOverdue": {
+			reason: "The next Job hangs too.", job: active(1, nil), change: after(active(1440, nil)), want: finding.BackupOverdue, says: "2026-12-17T09:00:00Z",
+		},
 		"Partial": {
 			reason: "Its Job succeeds.", job: scheduled(300, ago(299)), volume: chroma.VolumeLogIncomplete, want: finding.BackupIncomplete,
 			backups: []corev1.Pod{ended(300, corev1.PodFailed, incomplete), ended(360, corev1.PodSucceeded, result)},
@@ -126,12 +133,24 @@ func TestBackupReady(t *testing.T) {
 			reason: "A complete backup followed.", want: finding.BackupSucceeded, change: after(scheduled(300, nil), ended(300, corev1.PodFailed, incomplete)),
 			backups: []corev1.Pod{ended(5, corev1.PodSucceeded, strings.Replace(result, "T03:00", "T08:55", 1))},
 		},
-		"Damaged":   {reason: "The store has lost files.", backups: []corev1.Pod{ended(360, corev1.PodSucceeded, damaged)}, want: finding.BackupRepositoryDamaged, says: "contains errors"},
-		"Running":   {reason: "A backup can take an hour.", job: active(59, nil), want: finding.BackupPending},
-		"Overdue":   {reason: "Its Pod finds no node, for example.", job: active(61, ago(1500)), want: finding.BackupOverdue, says: "2026-12-18T07:59:00Z"},
-		"OnTime":    {reason: "It succeeded after its time.", job: scheduled(61, ago(60)), backups: []corev1.Pod{ended(61, corev1.PodSucceeded, result)}, want: finding.BackupSucceeded},
-		"NoAgent":   {reason: "Without the agent, a backup cannot read the data.", change: func(a *assessment) { a.pod.Spec.InitContainers = nil }, want: finding.BackupNeedsAgent, says: "kubectl chroma restart demo"},
-		"Disabled":  {reason: "An administrator disabled the agent.", change: func(a *assessment) { a.settings.Agent.Disabled = true }, want: finding.BackupNeedsAgent, says: "agent.mode to Enabled"},
+		"Damaged": {
+			reason:  "The store has lost files.",
+			backups: []corev1.Pod{ended(360, corev1.PodSucceeded, damaged)}, want: finding.BackupRepositoryDamaged, says: "contains errors",
+		},
+		"Running": {reason: "A backup can take an hour.", job: active(59, nil), want: finding.BackupPending},
+		"Overdue": {reason: "Its Pod finds no node, for example.", job: active(61, ago(1500)), want: finding.BackupOverdue, says: "2026-12-18T07:59:00Z"},
+		"OnTime": {
+			reason: "It succeeded after its time.",
+			job:    scheduled(61, ago(60)), backups: []corev1.Pod{ended(61, corev1.PodSucceeded, result)}, want: finding.BackupSucceeded,
+		},
+		"NoAgent": {
+			reason: "Without the agent, a backup cannot read the data.",
+			change: func(a *assessment) { a.pod.Spec.InitContainers = nil }, want: finding.BackupNeedsAgent, says: "kubectl chroma restart demo",
+		},
+		"Disabled": {
+			reason: "An administrator disabled the agent.",
+			change: func(a *assessment) { a.settings.Agent.Disabled = true }, want: finding.BackupNeedsAgent, says: "agent.mode to Enabled",
+		},
 		"NeedsLog":  {reason: "The copy would lack vectors.", volume: chroma.VolumeLogIncomplete, want: finding.BackupNeedsLog},
 		"NFS":       {reason: "SQLite cannot copy the database without stopping the writes.", withoutWAL: true, want: finding.BackupNeedsDisk},
 		"Suspended": {reason: "A user suspended the CronJob.", suspenders: []string{"kubectl"}, want: finding.BackupSuspended, says: `"suspend":false`},

@@ -33,20 +33,30 @@ func TestServerState(t *testing.T) {
 		want      finding.Reason
 		says      string
 	}{
-		"New":           {reason: "Nothing is known yet.", want: finding.PodStarting},
-		"Ready":         {reason: "All is well.", condition: corev1.PodCondition{Type: corev1.PodReady, Status: corev1.ConditionTrue}, want: finding.PodReady},
-		"Unschedulable": {reason: "The message has the reason of the scheduler.", condition: corev1.PodCondition{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Message: "0/3 nodes"}, want: finding.Unschedulable, says: "0/3 nodes"},
-		"Crash":         {reason: "A server that panics.", container: new(exited(101, "Error")), want: finding.CrashLoopBackOff, says: "kubectl logs"},
-		"OutOfMemory":   {reason: "The limit is too low.", container: new(exited(137, "OOMKilled")), want: finding.OOMKilled, says: "kubectl edit chroma"},
-		"Segmentation":  {reason: "Exit code 139.", container: new(exited(139, "Error")), want: finding.SegmentationFault, says: "kubectl logs"},
-		"Instruction":   {reason: "Exit code 132.", container: new(exited(132, "Error")), want: finding.IllegalInstruction, says: "nodeSelector"},
-		"Completed":     {reason: "A server that exits 0 has failed.", container: new(exited(0, "Completed")), want: finding.Completed, says: "kubectl logs"},
-		"Pull":          {reason: "The image does not exist.", container: new(waiting("ImagePullBackOff")), want: finding.ImagePullBackOff, says: "pull secrets"},
-		"Config":        {reason: "The container cannot be made.", container: new(waiting("CreateContainerConfigError")), want: finding.ContainerError, says: "kubectl describe pod"},
-		"NotReady":      {reason: "The server runs but is not ready.", container: &corev1.ContainerStatus{Started: &started, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}, want: finding.PodNotReady, says: "kubectl logs"},
-		"Evicted":       {reason: "The node lacked a resource.", phase: corev1.PodFailed, why: "Evicted", want: finding.Evicted, says: "replaced"},
-		"Failed":        {reason: "The Pod failed for another reason.", phase: corev1.PodFailed, want: finding.PodFailed, says: "replaced"},
-		"Succeeded":     {reason: "A server must not exit.", phase: corev1.PodSucceeded, want: finding.Completed, says: "kubectl logs"},
+		"New":   {reason: "Nothing is known yet.", want: finding.PodStarting},
+		"Ready": {reason: "All is well.", condition: corev1.PodCondition{Type: corev1.PodReady, Status: corev1.ConditionTrue}, want: finding.PodReady},
+		"Unschedulable": {
+			reason:    "The message has the reason of the scheduler.",
+			condition: corev1.PodCondition{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Message: "0/3 nodes"},
+			want:      finding.Unschedulable, says: "0/3 nodes",
+		},
+		"Crash":        {reason: "A server that panics.", container: new(exited(101, "Error")), want: finding.CrashLoopBackOff, says: "kubectl logs"},
+		"OutOfMemory":  {reason: "The limit is too low.", container: new(exited(137, "OOMKilled")), want: finding.OOMKilled, says: "kubectl edit chroma"},
+		"Segmentation": {reason: "Exit code 139.", container: new(exited(139, "Error")), want: finding.SegmentationFault, says: "kubectl logs"},
+		"Instruction":  {reason: "Exit code 132.", container: new(exited(132, "Error")), want: finding.IllegalInstruction, says: "nodeSelector"},
+		"Completed":    {reason: "A server that exits 0 has failed.", container: new(exited(0, "Completed")), want: finding.Completed, says: "kubectl logs"},
+		"Pull":         {reason: "The image does not exist.", container: new(waiting("ImagePullBackOff")), want: finding.ImagePullBackOff, says: "pull secrets"},
+		"Config": {
+			reason: "The container cannot be made.", container: new(waiting("CreateContainerConfigError")), want: finding.ContainerError, says: "kubectl describe pod",
+		},
+		"NotReady": {
+			reason:    "The server runs but is not ready.",
+			container: &corev1.ContainerStatus{Started: &started, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}},
+			want:      finding.PodNotReady, says: "kubectl logs",
+		},
+		"Evicted":   {reason: "The node lacked a resource.", phase: corev1.PodFailed, why: "Evicted", want: finding.Evicted, says: "replaced"},
+		"Failed":    {reason: "The Pod failed for another reason.", phase: corev1.PodFailed, want: finding.PodFailed, says: "replaced"},
+		"Succeeded": {reason: "A server must not exit.", phase: corev1.PodSucceeded, want: finding.Completed, says: "kubectl logs"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

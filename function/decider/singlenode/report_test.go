@@ -74,7 +74,8 @@ func TestProtectionIsPromisedOnlyIfTrue(t *testing.T) {
 		"HibernatedVecturaDB": {reason: "An older agent wrote the report.", change: hibernated(vecturaDB, true), want: "Unknown NotChecked"},
 		"EditedToVecturaDB":   {reason: "The agent has prepared the data for Chroma.", report: checked, change: edited(vecturaDB), want: "Unknown NotChecked"},
 		"OldAgentVecturaDB": {
-			reason: "The format of this VecturaDB is unknown.", report: empty, change: prepared("example.org/vecturadb:1.0.0", chroma.ProductVecturaDB), want: "Unknown NotChecked",
+			reason: "The format of this VecturaDB is unknown.",
+			report: empty, change: prepared("example.org/vecturadb:1.0.0", chroma.ProductVecturaDB), want: "Unknown NotChecked",
 		},
 		"NewVersionWithKnownFiles": {
 			reason: "The files decide.", report: `{"state":"NotChecked","wasEmpty":true}`, want: "True Intact", promised: true,
@@ -99,10 +100,14 @@ func TestProtectionIsPromisedOnlyIfTrue(t *testing.T) {
 			want: "Unknown WithoutWAL", says: "indexes of books again",
 		},
 		"DamagedWithoutWAL": {reason: "The damage matters more.", report: `{"state":"IndexDamaged","withoutWAL":true}`, want: "False IndexDamaged"},
-		"EditedToKnown":     {reason: "The agent keeps the log of this version, too.", report: checked, change: edited(repository + ":1.5.8"), want: "True Intact", promised: true},
-		"EditedToUnknown":   {reason: "The agent expected another version.", report: checked, change: edited(repository + ":1.99.0"), want: "Unknown NotChecked"},
-		"EditedToLatest":    {reason: "Any version can run.", report: checked, change: edited(repository + ":latest"), want: "Unknown NotChecked"},
-		"EditedDamaged":     {reason: "An edit hides no damage.", report: `{"state":"IndexDamaged"}`, change: edited(repository + ":1.99.0"), want: "False IndexDamaged"},
+		"EditedToKnown": {
+			reason: "The agent keeps the log of this version, too.", report: checked, change: edited(repository + ":1.5.8"), want: "True Intact", promised: true,
+		},
+		"EditedToUnknown": {reason: "The agent expected another version.", report: checked, change: edited(repository + ":1.99.0"), want: "Unknown NotChecked"},
+		"EditedToLatest":  {reason: "Any version can run.", report: checked, change: edited(repository + ":latest"), want: "Unknown NotChecked"},
+		"EditedDamaged": {
+			reason: "An edit hides no damage.", report: `{"state":"IndexDamaged"}`, change: edited(repository + ":1.99.0"), want: "False IndexDamaged",
+		},
 		"Missing": {
 			reason: "An unprotected volume can have lost its data, too.", report: `{"state":"LogIncomplete","wasEmpty":true}`, want: "False DataMissing",
 			change: func(a *assessment) { a.pod.Annotations[chroma.AnnotationHasData] = chroma.AnnotationTrue },
@@ -119,8 +124,12 @@ func TestProtectionIsPromisedOnlyIfTrue(t *testing.T) {
 			want: "False DatabaseDamaged", says: "Page 5 is never used. To find a backup from before the damage: kubectl chroma backup list demo",
 			change: func(a *assessment) { a.chroma.Spec.Backup = &chroma.Backup{} },
 		},
-		"DamagedWithoutBackups": {reason: "Nothing can be restored.", report: `{"state":"DatabaseDamaged"}`, want: "False DatabaseDamaged", says: "create demo-rescued"},
-		"DamagedCopy":           {reason: "An older agent does not learn of it.", report: checked, change: damagedCopy(3), want: "Unknown NotChecked", says: "kubectl chroma repair demo"},
+		"DamagedWithoutBackups": {
+			reason: "Nothing can be restored.", report: `{"state":"DatabaseDamaged"}`, want: "False DatabaseDamaged", says: "create demo-rescued",
+		},
+		"DamagedCopy": {
+			reason: "An older agent does not learn of it.", report: checked, change: damagedCopy(3), want: "Unknown NotChecked", says: "kubectl chroma repair demo",
+		},
 		"DamagedCopyAsField": {
 			reason: "The wording does not matter.", report: checked, want: "Unknown NotChecked", says: "kubectl chroma repair demo",
 			change: func(a *assessment) {

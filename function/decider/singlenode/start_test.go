@@ -36,7 +36,8 @@ func TestConfigMapStaysWhileItsPodStays(t *testing.T) {
 			}
 			a := assessment{State: protocol.Observe(in), chroma: &chroma.Chroma{}, pod: observedPod(tc.pod), config: "spec"}
 			got := ""
-			if manifest, applied := (decision{assessment: a, plan: podPlan{updateConfig: tc.update}}).configMap().Manifest.(*applycorev1.ConfigMapApplyConfiguration); applied {
+			if manifest, applied := (decision{assessment: a,
+				plan: podPlan{updateConfig: tc.update}}).configMap().Manifest.(*applycorev1.ConfigMapApplyConfiguration); applied {
 				got = manifest.Data[objects.ConfigKey]
 			}
 			if diff := cmp.Diff(tc.want, got); diff != "" {

@@ -231,17 +231,32 @@ func TestEachActiveClusterHasOneRelease(t *testing.T) {
 		want    []string
 		wantErr string
 	}{
-		"Order":             {"Entries in their order, then clusters in theirs.", []valdv1.Infrastructure{entry("green", true, "b", "a"), entry("blue", true, "c")}, false, []string{"vald-b green", "vald-a green", "vald-c blue"}, ""},
-		"Inactive":          {"Inactive entries are skipped.", []valdv1.Infrastructure{entry("green", false, "a"), entry("blue", true, "b")}, false, []string{"vald-b blue"}, ""},
-		"NoneActive":        {"Nothing to build is no error of the build.", []valdv1.Infrastructure{entry("green", false, "a")}, false, nil, ""},
-		"NoGeneralNode":     {"With matching and no general pool nothing is built.", []valdv1.Infrastructure{entry("green", true, "a")}, true, nil, ""},
-		"NoInfrastructure":  {"Nothing to build for.", nil, false, nil, "CR.Spec.Infrastructure is empty"},
-		"NoClusters":        {"Also of an inactive entry, as the Vald Operator has it.", []valdv1.Infrastructure{entry("blue", true, "b"), entry("green", false)}, false, nil, "CR.Spec.Infrastructure.Clusters is empty for role green"},
-		"NoName":            {"A ValdRelease needs a name.", []valdv1.Infrastructure{entry("green", true, "")}, false, nil, "CR.Spec.Infrastructure.Clusters.Name is empty for role green"},
-		"LongestName":       {"63 characters.", []valdv1.Infrastructure{entry("green", true, long)}, false, []string{"vald-" + long + " green"}, ""},
-		"TooLongName":       {"64 characters.", []valdv1.Infrastructure{entry("green", true, long+"a")}, false, nil, "is too long, must be 63 characters or less"},
-		"SameName":          {"Two releases of one name would overwrite each other for ever.", []valdv1.Infrastructure{entry("green", true, "a"), entry("blue", true, "a")}, false, nil, "two active clusters are named a"},
-		"SameNameNotActive": {"Only one of them gives a release.", []valdv1.Infrastructure{entry("green", true, "a"), entry("blue", false, "a")}, false, []string{"vald-a green"}, ""},
+		"Order": {
+			"Entries in their order, then clusters in theirs.", []valdv1.Infrastructure{entry("green", true, "b", "a"), entry("blue", true, "c")},
+			false, []string{"vald-b green", "vald-a green", "vald-c blue"}, "",
+		},
+		"Inactive": {
+			"Inactive entries are skipped.", []valdv1.Infrastructure{entry("green", false, "a"), entry("blue", true, "b")}, false, []string{"vald-b blue"}, "",
+		},
+		"NoneActive":       {"Nothing to build is no error of the build.", []valdv1.Infrastructure{entry("green", false, "a")}, false, nil, ""},
+		"NoGeneralNode":    {"With matching and no general pool nothing is built.", []valdv1.Infrastructure{entry("green", true, "a")}, true, nil, ""},
+		"NoInfrastructure": {"Nothing to build for.", nil, false, nil, "CR.Spec.Infrastructure is empty"},
+		"NoClusters": {
+			"Also of an inactive entry, as the Vald Operator has it.", []valdv1.Infrastructure{entry("blue", true, "b"), entry("green", false)},
+			false, nil, "CR.Spec.Infrastructure.Clusters is empty for role green",
+		},
+		"NoName": {
+			"A ValdRelease needs a name.", []valdv1.Infrastructure{entry("green", true, "")}, false, nil, "CR.Spec.Infrastructure.Clusters.Name is empty for role green",
+		},
+		"LongestName": {"63 characters.", []valdv1.Infrastructure{entry("green", true, long)}, false, []string{"vald-" + long + " green"}, ""},
+		"TooLongName": {"64 characters.", []valdv1.Infrastructure{entry("green", true, long+"a")}, false, nil, "is too long, must be 63 characters or less"},
+		"SameName": {
+			"Two releases of one name would overwrite each other for ever.",
+			[]valdv1.Infrastructure{entry("green", true, "a"), entry("blue", true, "a")}, false, nil, "two active clusters are named a",
+		},
+		"SameNameNotActive": {
+			"Only one of them gives a release.", []valdv1.Infrastructure{entry("green", true, "a"), entry("blue", false, "a")}, false, []string{"vald-a green"}, "",
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -264,13 +279,21 @@ func TestEachActiveClusterHasOneRelease(t *testing.T) {
 
 func TestWrongOverlayNamesPath(t *testing.T) {
 	cases := map[string]struct{ reason, overlay, template, want string }{
-		"Array":        {"Its root is a ValdRelease.", "[]", "{}", "failed to parse overlay: spec.vectorEngine.vald.overlay must be an object"},
-		"Text":         {"Its root is a ValdRelease.", "text", "{}", "failed to parse overlay: spec.vectorEngine.vald.overlay must be an object"},
-		"Number":       {"Its root is a ValdRelease.", "1", "{}", "failed to parse overlay: spec.vectorEngine.vald.overlay must be an object"},
-		"Type":         {"Of a known member.", "{spec: {agent: {minReplicas: '3'}}}", "{}", `failed to merge overlay: spec.vectorEngine.vald.overlay.spec.agent.minReplicas: must be an integer, not "3"`},
-		"Fraction":     {"Of a known member.", "{spec: {gateway: {lb: {maxReplicas: 3.7}}}}", "{}", "spec.vectorEngine.vald.overlay.spec.gateway.lb.maxReplicas: must be an integer, not 3.7"},
-		"Template":     {"A template can be wrong too.", "{}", "{spec: {agent: []}}", "cannot read the default template: spec.agent: must be an object, not an array"},
-		"TemplateKind": {"Another document in the template's place.", "{}", "{kind: ConfigMap}", "cannot read the default template: it must be a ValdRelease, not a ConfigMap"},
+		"Array":  {"Its root is a ValdRelease.", "[]", "{}", "failed to parse overlay: spec.vectorEngine.vald.overlay must be an object"},
+		"Text":   {"Its root is a ValdRelease.", "text", "{}", "failed to parse overlay: spec.vectorEngine.vald.overlay must be an object"},
+		"Number": {"Its root is a ValdRelease.", "1", "{}", "failed to parse overlay: spec.vectorEngine.vald.overlay must be an object"},
+		"Type": {
+			"Of a known member.", "{spec: {agent: {minReplicas: '3'}}}",
+			"{}", `failed to merge overlay: spec.vectorEngine.vald.overlay.spec.agent.minReplicas: must be an integer, not "3"`,
+		},
+		"Fraction": {
+			"Of a known member.", "{spec: {gateway: {lb: {maxReplicas: 3.7}}}}",
+			"{}", "spec.vectorEngine.vald.overlay.spec.gateway.lb.maxReplicas: must be an integer, not 3.7",
+		},
+		"Template": {"A template can be wrong too.", "{}", "{spec: {agent: []}}", "cannot read the default template: spec.agent: must be an object, not an array"},
+		"TemplateKind": {
+			"Another document in the template's place.", "{}", "{kind: ConfigMap}", "cannot read the default template: it must be a ValdRelease, not a ConfigMap",
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -309,7 +332,8 @@ apiVersion: vald.vdaas.org/v1
 kind: ValdRelease
 metadata: {name: ignored, labels: {tier: gold, role: ignored}}
 spec:
-  agent: {hpa: {enabled: false}, resources: {limits: {memory: 2048Mi}}, nodeSelector: {disk: ssd}, tolerations: [{key: gone}], persistentVolume: {enabled: true, size: 7Gi}}
+  agent: {hpa: {enabled: false}, resources: {limits: {memory: 2048Mi}}, nodeSelector: {disk: ssd}, tolerations: [{key: gone}],
+    persistentVolume: {enabled: true, size: 7Gi}}
   gateway: {lb: {ingress: {enabled: true, host: kept}, hpa: {targetCPUUtilizationPercentage: 50}}}
 `))
 	if err != nil {

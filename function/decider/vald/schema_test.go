@@ -187,10 +187,15 @@ func drawObject(t *rapid.T) *valdv1.ValdOperatorRelease {
 // drawConfig that Parse accepts.
 func drawConfig(t *rapid.T) config.Config {
 	document := map[string]any{"operator": map[string]any{
-		"vrs":               map[string]any{"log_level": rapid.SampledFrom([]string{"debug", "warn", "fatal"}).Draw(t, "log_level")},
-		"node_pool":         map[string]any{"require_match": rapid.Bool().Draw(t, "require_match"), "label_prefix": rapid.SampledFrom([]string{"", "a.b"}).Draw(t, "label_prefix"), "agent_pods_per_node": rapid.Int64Range(0, 100).Draw(t, "agent_pods_per_node")},
-		"persistent_volume": map[string]any{"buffer_ratio": rapid.Float64Range(0, 100).Draw(t, "buffer_ratio"), "min_size_bytes": rapid.Int64Range(0, 1<<50).Draw(t, "min_size_bytes")},
-		"networking":        map[string]any{"enable_ingress": rapid.Bool().Draw(t, "enable_ingress"), "gateway_ingress_annotations": map[string]any{"a": "b"}},
+		"vrs": map[string]any{"log_level": rapid.SampledFrom([]string{"debug", "warn", "fatal"}).Draw(t, "log_level")},
+		"node_pool": map[string]any{
+			"require_match": rapid.Bool().Draw(t, "require_match"), "label_prefix": rapid.SampledFrom([]string{"", "a.b"}).Draw(t, "label_prefix"),
+			"agent_pods_per_node": rapid.Int64Range(0, 100).Draw(t, "agent_pods_per_node"),
+		},
+		"persistent_volume": map[string]any{
+			"buffer_ratio": rapid.Float64Range(0, 100).Draw(t, "buffer_ratio"), "min_size_bytes": rapid.Int64Range(0, 1<<50).Draw(t, "min_size_bytes"),
+		},
+		"networking": map[string]any{"enable_ingress": rapid.Bool().Draw(t, "enable_ingress"), "gateway_ingress_annotations": map[string]any{"a": "b"}},
 	}}
 	with, err := config.Parse(document, settings.ValdEnvironment{})
 	if err != nil {
@@ -218,7 +223,8 @@ func FuzzBuildWithOverlay(f *testing.F) {
 			if err := conforms(release.Manifest); err != nil {
 				t.Error(err)
 			}
-			if release.Manifest["kind"] != "ValdRelease" || at(release.Manifest, "metadata.name") != "vald-cluster-a" || at(release.Manifest, "metadata.namespace") != "vald" {
+			if release.Manifest["kind"] != "ValdRelease" || at(release.Manifest, "metadata.name") != "vald-cluster-a" ||
+				at(release.Manifest, "metadata.namespace") != "vald" {
 				t.Errorf("the overlay changed what it cannot change: %v", release.Manifest)
 			}
 		}
@@ -232,7 +238,8 @@ func FuzzBuild(f *testing.F) {
 		f.Fatal(err)
 	}
 	f.Add(encoded, int64(2), 1.5)
-	f.Add([]byte(`{"spec":{"infrastructure":[{"active":true,"clusters":[{"name":"a"}],"nodePools":{"agent":{"replicas":-9223372036854775808,"machineResource":{"cpu":"1Ei","memory":"-1Ei"}}}}]}}`), int64(0), -1.0)
+	f.Add([]byte(`{"spec":{"infrastructure":[{"active":true,"clusters":[{"name":"a"}],`+
+		`"nodePools":{"agent":{"replicas":-9223372036854775808,"machineResource":{"cpu":"1Ei","memory":"-1Ei"}}}}]}}`), int64(0), -1.0)
 	f.Fuzz(func(t *testing.T, raw []byte, perNode int64, ratio float64) {
 		var vor valdv1.ValdOperatorRelease
 		if err := json.Unmarshal(raw, &vor); err != nil {

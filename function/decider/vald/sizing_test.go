@@ -31,7 +31,9 @@ func TestSizeOf(t *testing.T) {
 		"Nonsense":      {"What is no quantity counts as 0.", "many", "lots", 2, 1 << 30, 1.5, "0", "0", "0", "1Gi"},
 		"Smallest":      {"A thousandth of a byte is rounded up twice.", "1m", "1m", 2, 0, 0, "600m", "300m", "1M", "0"},
 		"Exponent":      {"Scientific notation.", "1e1", "1e9", 2, 1 << 30, 1.5, "6", "3", "300M", "1Gi"},
-		"Largest":       {"An exbibyte does not overflow.", "1Ei", "1Ei", 1, 1 << 30, 1.5, "9223372036854775807m", "9223372036854775807m", "691752902765M", "1610612737Gi"},
+		"Largest": {
+			"An exbibyte does not overflow.", "1Ei", "1Ei", 1, 1 << 30, 1.5, "9223372036854775807m", "9223372036854775807m", "691752902765M", "1610612737Gi",
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -85,7 +87,9 @@ func TestSizesFitTheMachine(t *testing.T) {
 		with := config.New()
 		with.NodePool.AgentPodsPerNode = rapid.Int64Range(0, 20).Draw(t, "pods")
 		with.PersistentVolume.BufferRatio = rapid.Float64Range(0, 10).Draw(t, "ratio")
-		entry := valdv1.Infrastructure{NodePools: map[string]valdv1.NodePool{"agent": {Replicas: 1, MachineResource: valdv1.MachineResource{CPU: cpu, Memory: memory}}}}
+		entry := valdv1.Infrastructure{
+			NodePools: map[string]valdv1.NodePool{"agent": {Replicas: 1, MachineResource: valdv1.MachineResource{CPU: cpu, Memory: memory}}},
+		}
 
 		size := SizeOf(entry, &valdv1.PersistentVolume{Enabled: true}, with)
 		for _, text := range []string{size.CPULimit, size.CPURequest, size.Memory, size.Volume} {

@@ -43,7 +43,9 @@ func TestGatewayPod(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	restricted := policy.AggregateCheckResults(evaluator.EvaluatePod(podsecurity.LevelVersion{Level: podsecurity.LevelRestricted, Version: podsecurity.LatestVersion()}, &pod.ObjectMeta, &pod.Spec))
+	restricted := policy.AggregateCheckResults(evaluator.EvaluatePod(podsecurity.LevelVersion{
+		Level: podsecurity.LevelRestricted, Version: podsecurity.LatestVersion(),
+	}, &pod.ObjectMeta, &pod.Spec))
 	security := pod.Spec.SecurityContext
 	affinity := &corev1.Affinity{NodeAffinity: nodes, PodAntiAffinity: &corev1.PodAntiAffinity{
 		PreferredDuringSchedulingIgnoredDuringExecution: []corev1.WeightedPodAffinityTerm{{
@@ -57,16 +59,22 @@ func TestGatewayPod(t *testing.T) {
 		reason    string
 		got, want any
 	}{
-		"Nodes":      {"It runs where the server can.", []any{pod.Spec.NodeSelector, pod.Spec.Tolerations}, []any{server.NodeSelector, server.Tolerations}},
-		"Affinity":   {"Rules about other Pods are meant for the server.", pod.Spec.Affinity, affinity},
-		"Identity":   {"It is as important as the server, and never evicts it.", []string{pod.Spec.PriorityClassName, pod.Spec.ServiceAccountName}, []string{"high", "chroma"}},
-		"Pull":       {"Each Secret is named once.", pod.Spec.ImagePullSecrets, []corev1.LocalObjectReference{{Name: "both"}, {Name: "server"}, {Name: "agent"}}},
-		"Origins":    {"They stay text.", pod.Spec.Containers[0].Env, []corev1.EnvVar{{Name: "CORS_ALLOW_ORIGINS", Value: "https://a.example https://$$(b).example"}}},
+		"Nodes":    {"It runs where the server can.", []any{pod.Spec.NodeSelector, pod.Spec.Tolerations}, []any{server.NodeSelector, server.Tolerations}},
+		"Affinity": {"Rules about other Pods are meant for the server.", pod.Spec.Affinity, affinity},
+		"Identity": {
+			"It is as important as the server, and never evicts it.", []string{pod.Spec.PriorityClassName, pod.Spec.ServiceAccountName}, []string{"high", "chroma"},
+		},
+		"Pull": {"Each Secret is named once.", pod.Spec.ImagePullSecrets, []corev1.LocalObjectReference{{Name: "both"}, {Name: "server"}, {Name: "agent"}}},
+		"Origins": {
+			"They stay text.", pod.Spec.Containers[0].Env, []corev1.EnvVar{{Name: "CORS_ALLOW_ORIGINS", Value: "https://a.example https://$$(b).example"}},
+		},
 		"Metadata":   {"It has its own.", pod.Annotations, map[string]string{"mesh": "off"}},
 		"Grace":      {"It drains for 45 s, and then finishes its held requests.", *pod.Spec.TerminationGracePeriodSeconds, int64(360)},
 		"Restricted": {"It meets the strictest standard.", restricted.ForbiddenDetail(), ""},
-		"OpenShift":  {"Without IDs in the settings, the cluster chooses them.", []*int64{security.RunAsUser, security.RunAsGroup, security.FSGroup}, []*int64{nil, nil, nil}},
-		"NoServer":   {"The Services to the server do not select it.", labels.SelectorFromSet(workload.ServerSelector("demo")).Matches(labels.Set(pod.Labels)), false},
+		"OpenShift": {
+			"Without IDs in the settings, the cluster chooses them.", []*int64{security.RunAsUser, security.RunAsGroup, security.FSGroup}, []*int64{nil, nil, nil},
+		},
+		"NoServer": {"The Services to the server do not select it.", labels.SelectorFromSet(workload.ServerSelector("demo")).Matches(labels.Set(pod.Labels)), false},
 	} {
 		if diff := cmp.Diff(tc.want, tc.got); diff != "" {
 			t.Errorf("%s: %s\n-want, +got:\n%s", name, tc.reason, diff)
@@ -111,7 +119,8 @@ func TestPolicyCoversGateway(t *testing.T) {
 	}
 	got := map[string]rights{}
 	for name, pod := range map[string]map[string]string{
-		"Client": client, "Server": workload.Labels("demo"), "Gateway": Labels("demo"), "Backup": workload.ComponentLabels("demo", chroma.ComponentBackup), "OtherGateway": Labels("other"),
+		"Client": client, "Server": workload.Labels("demo"), "Gateway": Labels("demo"),
+		"Backup": workload.ComponentLabels("demo", chroma.ComponentBackup), "OtherGateway": Labels("other"),
 	} {
 		of := rights{Restricted: selects(&spec.PodSelector, pod)}
 		for _, rule := range spec.Ingress {

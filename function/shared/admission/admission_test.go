@@ -61,7 +61,8 @@ func TestJudge(t *testing.T) {
 		"QuotaNotCounted": {Rules{Quotas: []corev1.ResourceQuota{{Spec: corev1.ResourceQuotaSpec{Hard: amounts("pods", "0")}}}}, running, nil, ""},
 		"QuotaExceeded": {
 			quotaOf(amounts("limits.memory", "4Gi", "requests.memory", "2Gi"), amounts("limits.memory", "3Gi", "requests.memory", "1536Mi")), running, nil,
-			"exceeded quota: team, requested: limits.memory=2Gi,requests.memory=1Gi, used: limits.memory=3Gi,requests.memory=1536Mi, limited: limits.memory=4Gi,requests.memory=2Gi",
+			"exceeded quota: team, requested: limits.memory=2Gi,requests.memory=1Gi, used: " +
+				"limits.memory=3Gi,requests.memory=1536Mi, limited: limits.memory=4Gi,requests.memory=2Gi",
 		},
 		"ReplacedPodIsFreed": {quotaOf(amounts("pods", "1", "limits.memory", "2Gi"), amounts("pods", "1", "limits.memory", "2Gi")), running, &running, ""},
 		"ReplacedPodFreesTooLittle": {
@@ -73,14 +74,16 @@ func TestJudge(t *testing.T) {
 			"exceeded quota: team, requested: memory=1088Mi, used: memory=0, limited: memory=1Gi",
 		},
 		"DevicesCount": {
-			quotaOf(amounts("requests.example.com/gpu", "1"), amounts("requests.example.com/gpu", "0")), podOf(container("server", nil, amounts("example.com/gpu", "2"))), nil,
+			quotaOf(amounts("requests.example.com/gpu", "1"), amounts("requests.example.com/gpu", "0")),
+			podOf(container("server", nil, amounts("example.com/gpu", "2"))), nil,
 			"exceeded quota: team, requested: requests.example.com/gpu=2, used: requests.example.com/gpu=0, limited: requests.example.com/gpu=1",
 		},
 		"DevicesCountOnlyAsRequests": {
 			quotaOf(amounts("limits.example.com/gpu", "0", "example.com/gpu", "0"), nil), podOf(container("server", nil, amounts("example.com/gpu", "2"))), nil, "",
 		},
 		"HugePagesCountByName": {
-			quotaOf(amounts("hugepages-2Mi", "0", "limits.hugepages-2Mi", "0"), amounts("hugepages-2Mi", "0")), podOf(container("server", nil, amounts("hugepages-2Mi", "2Mi"))), nil,
+			quotaOf(amounts("hugepages-2Mi", "0", "limits.hugepages-2Mi", "0"), amounts("hugepages-2Mi", "0")),
+			podOf(container("server", nil, amounts("hugepages-2Mi", "2Mi"))), nil,
 			"exceeded quota: team, requested: hugepages-2Mi=2Mi, used: hugepages-2Mi=0, limited: hugepages-2Mi=0",
 		},
 		"QuotaNeedsLimits": {
@@ -94,15 +97,37 @@ func TestJudge(t *testing.T) {
 			},
 			running, nil, "exceeded quota: team, requested: limits.cpu=2, used: , limited: limits.cpu=1",
 		},
-		"Min":          {limitsOf(corev1.LimitRangeItem{Type: corev1.LimitTypeContainer, Min: amounts("memory", "2Gi")}), running, nil, "minimum memory usage per Container is 2Gi, but request is 1Gi"},
-		"MinMissing":   {limitsOf(corev1.LimitRangeItem{Type: corev1.LimitTypeContainer, Min: amounts("cpu", "1")}), running, nil, "minimum cpu usage per Container is 1.  No request is specified"},
-		"Max":          {limitsOf(corev1.LimitRangeItem{Type: corev1.LimitTypeContainer, Max: amounts("memory", "1Gi")}), running, nil, "maximum memory usage per Container is 1Gi, but limit is 2Gi"},
-		"MaxMissing":   {limitsOf(corev1.LimitRangeItem{Type: corev1.LimitTypeContainer, Max: amounts("cpu", "1")}), running, nil, "maximum cpu usage per Container is 1.  No limit is specified"},
-		"MaxOfPod":     {limitsOf(corev1.LimitRangeItem{Type: corev1.LimitTypePod, Max: amounts("memory", "3Gi")}), podOf(small, small), nil, "maximum memory usage per Pod is 3Gi, but limit is 4Gi"},
-		"Ratio":        {limitsOf(corev1.LimitRangeItem{Type: corev1.LimitTypeContainer, MaxLimitRequestRatio: amounts("memory", "1500m")}), running, nil, "memory max limit to request ratio per Container is 1500m, but provided ratio is 2.000000"},
-		"RatioMissing": {limitsOf(corev1.LimitRangeItem{Type: corev1.LimitTypeContainer, MaxLimitRequestRatio: amounts("cpu", "2")}), running, nil, "cpu max limit to request ratio per Container is 2, but no request is specified or request is 0"},
+		"Min": {
+			limitsOf(corev1.LimitRangeItem{Type: corev1.LimitTypeContainer, Min: amounts("memory", "2Gi")}), running,
+			nil, "minimum memory usage per Container is 2Gi, but request is 1Gi",
+		},
+		"MinMissing": {
+			limitsOf(corev1.LimitRangeItem{Type: corev1.LimitTypeContainer, Min: amounts("cpu", "1")}), running,
+			nil, "minimum cpu usage per Container is 1.  No request is specified",
+		},
+		"Max": {
+			limitsOf(corev1.LimitRangeItem{Type: corev1.LimitTypeContainer, Max: amounts("memory", "1Gi")}), running,
+			nil, "maximum memory usage per Container is 1Gi, but limit is 2Gi",
+		},
+		"MaxMissing": {
+			limitsOf(corev1.LimitRangeItem{Type: corev1.LimitTypeContainer, Max: amounts("cpu", "1")}), running,
+			nil, "maximum cpu usage per Container is 1.  No limit is specified",
+		},
+		"MaxOfPod": {
+			limitsOf(corev1.LimitRangeItem{Type: corev1.LimitTypePod, Max: amounts("memory", "3Gi")}), podOf(small, small),
+			nil, "maximum memory usage per Pod is 3Gi, but limit is 4Gi",
+		},
+		"Ratio": {
+			limitsOf(corev1.LimitRangeItem{Type: corev1.LimitTypeContainer, MaxLimitRequestRatio: amounts("memory", "1500m")}), running,
+			nil, "memory max limit to request ratio per Container is 1500m, but provided ratio is 2.000000",
+		},
+		"RatioMissing": {
+			limitsOf(corev1.LimitRangeItem{Type: corev1.LimitTypeContainer, MaxLimitRequestRatio: amounts("cpu", "2")}), running, nil,
+			"cpu max limit to request ratio per Container is 2, but no request is specified or request is 0",
+		},
 		"DefaultBelowRequest": {
-			limitsOf(corev1.LimitRangeItem{Type: corev1.LimitTypeContainer, Default: amounts("cpu", "1")}), podOf(small, container("agent", amounts("cpu", "2"), nil)), nil,
+			limitsOf(corev1.LimitRangeItem{Type: corev1.LimitTypeContainer, Default: amounts("cpu", "1")}),
+			podOf(small, container("agent", amounts("cpu", "2"), nil)), nil,
 			`spec.containers[1].resources.requests: Invalid value: "2": must be less than or equal to cpu limit of 1`,
 		},
 		"OfPVCs": {limitsOf(corev1.LimitRangeItem{Type: corev1.LimitTypePersistentVolumeClaim, Max: amounts("storage", "1Gi")}), running, nil, ""},

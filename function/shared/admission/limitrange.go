@@ -56,7 +56,8 @@ func checkDefaults(defaults corev1.ResourceList, pod corev1.Pod) error {
 		for _, name := range slices.Sorted(maps.Keys(defaults)) {
 			request, limit := container.Resources.Requests[name], container.Resources.Limits[name]
 			if request.Cmp(limit) > 0 {
-				return fmt.Errorf("spec.%s[%d].resources.requests: Invalid value: %q: must be less than or equal to %s limit of %s", field, i, request.String(), name, limit.String())
+				return fmt.Errorf("spec.%s[%d].resources.requests: Invalid value: %q: must be less than or equal to %s limit of %s",
+					field, i, request.String(), name, limit.String())
 			}
 		}
 	}

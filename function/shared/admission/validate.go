@@ -54,7 +54,8 @@ func validateToleration(toleration corev1.Toleration, path *field.Path) field.Er
 		}
 	case corev1.TolerationOpLt, corev1.TolerationOpGt: // Behind a feature gate.
 	default:
-		problems = append(problems, field.NotSupported(path.Child("operator"), toleration.Operator, []corev1.TolerationOperator{corev1.TolerationOpEqual, corev1.TolerationOpExists}))
+		problems = append(problems,
+			field.NotSupported(path.Child("operator"), toleration.Operator, []corev1.TolerationOperator{corev1.TolerationOpEqual, corev1.TolerationOpExists}))
 	}
 	switch toleration.Effect {
 	case "", corev1.TaintEffectNoSchedule, corev1.TaintEffectPreferNoSchedule, corev1.TaintEffectNoExecute:
@@ -100,7 +101,8 @@ func validateResource(name corev1.ResourceName, quantity resource.Quantity, path
 			problems = append(problems, field.Invalid(path, quantity.String(), "must be a whole number"))
 		}
 	default:
-		problems = append(problems, field.NotSupported(path, name, []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory, corev1.ResourceEphemeralStorage, "<domain>/<resource>"}))
+		problems = append(problems,
+			field.NotSupported(path, name, []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory, corev1.ResourceEphemeralStorage, "<domain>/<resource>"}))
 	}
 	if quantity.Sign() < 0 {
 		problems = append(problems, field.Invalid(path, quantity.String(), "must not be negative"))

@@ -173,9 +173,10 @@ func TestFromAnnotations(t *testing.T) {
 			want:        known(t, 0, "vecturadb 1.0.0-preview.3"),
 		},
 		"Blanks": {
-			reason:      "Blanks around a value or an entry of a list mean nothing.",
-			annotations: annotations("data-record", " "+uid+"/4 ", "data-version", " 1.5.8 ", "data-product", " chroma\n", "data-versions", "vecturadb=1.0.0-preview.3, chroma=1.5.8 "),
-			want:        known(t, 4, "vecturadb 1.0.0-preview.3", "chroma 1.5.8"),
+			reason: "Blanks around a value or an entry of a list mean nothing.",
+			annotations: annotations("data-record", " "+uid+"/4 ", "data-version", " 1.5.8 ", "data-product",
+				" chroma\n", "data-versions", "vecturadb=1.0.0-preview.3, chroma=1.5.8 "),
+			want: known(t, 4, "vecturadb 1.0.0-preview.3", "chroma 1.5.8"),
 		},
 		"IncidentOfAnotherProduct": {
 			reason:      "An image of VecturaDB without a version ran last.",
@@ -462,10 +463,16 @@ func TestMergeWithUnfinishedWrite(t *testing.T) {
 		onItsWay Record
 		want     Merged
 	}{
-		"Same":       {"What has arrived changes nothing.", both, known(t, 7, "chroma 1.5.8"), both},
-		"Behind":     {"A record with a lower number was there before.", both, known(t, 6, "chroma 1.5.9"), both},
-		"Ahead":      {"A record counts even if the reconciliation ended before it wrote the status.", both, known(t, 8, "chroma 1.5.9"), Merged{Record: known(t, 8, "chroma 1.5.9")}},
-		"Incident":   {"So does what it did not understand.", both, unknown(known(t, 8, "chroma 1.5.8"), "abcd2345-8"), Merged{Record: unknown(known(t, 8, "chroma 1.5.8"), "abcd2345-8")}},
+		"Same":   {"What has arrived changes nothing.", both, known(t, 7, "chroma 1.5.8"), both},
+		"Behind": {"A record with a lower number was there before.", both, known(t, 6, "chroma 1.5.9"), both},
+		"Ahead": {
+			"A record counts even if the reconciliation ended before it wrote the status.",
+			both, known(t, 8, "chroma 1.5.9"), Merged{Record: known(t, 8, "chroma 1.5.9")},
+		},
+		"Incident": {
+			"So does what it did not understand.", both, unknown(known(t, 8, "chroma 1.5.8"), "abcd2345-8"),
+			Merged{Record: unknown(known(t, 8, "chroma 1.5.8"), "abcd2345-8")},
+		},
 		"Imageless":  {"A status whose definition is older than the recovery image does not say that there is none.", both, imaged.Record, imaged},
 		"AnotherPVC": {"A record of another PVC does not count at all.", both, other, both},
 		"NewerOnWay": {"A newer function wrote it: everything is kept.", both, newer, Merged{Record: newer}},
@@ -488,13 +495,22 @@ func TestRaise(t *testing.T) {
 		version string
 		want    Record
 	}{
-		"First":        {"The first server is recorded before it starts.", known(t, 0), "chroma 1.5.9", ahead(known(t, 1, "chroma 1.5.9"), v1alpha1.Product("chroma"))},
-		"Newer":        {"The highest version counts.", known(t, 1, "chroma 1.5.8"), "chroma 1.5.9", ahead(known(t, 2, "chroma 1.5.9"), v1alpha1.Product("chroma"))},
-		"Same":         {"No change, no serial.", known(t, 1, "chroma 1.5.9"), "chroma 1.5.9", known(t, 1, "chroma 1.5.9")},
-		"Older":        {"A downgrade lowers nothing.", known(t, 1, "chroma 1.5.9"), "chroma 1.5.8", known(t, 1, "chroma 1.5.9")},
-		"OtherProduct": {"Both products keep their highest version.", known(t, 1, "chroma 1.5.9"), "vecturadb 1.0.0-preview.3", ahead(known(t, 2, "chroma 1.5.9", "vecturadb 1.0.0-preview.3"), v1alpha1.Product("vecturadb"))},
-		"Return":       {"Only the last product changes.", known(t, 2, "chroma 1.5.9", "vecturadb 1.0.0-preview.3"), "chroma 1.5.9", known(t, 3, "vecturadb 1.0.0-preview.3", "chroma 1.5.9")},
-		"Unknown":      {"Raising ends no incident.", unknown(known(t, 2, "chroma 1.5.8"), "abcd2345-2"), "chroma 1.5.9", ahead(unknown(known(t, 3, "chroma 1.5.9"), "abcd2345-2"), v1alpha1.Product("chroma"))},
+		"First": {"The first server is recorded before it starts.", known(t, 0), "chroma 1.5.9", ahead(known(t, 1, "chroma 1.5.9"), v1alpha1.Product("chroma"))},
+		"Newer": {"The highest version counts.", known(t, 1, "chroma 1.5.8"), "chroma 1.5.9", ahead(known(t, 2, "chroma 1.5.9"), v1alpha1.Product("chroma"))},
+		"Same":  {"No change, no serial.", known(t, 1, "chroma 1.5.9"), "chroma 1.5.9", known(t, 1, "chroma 1.5.9")},
+		"Older": {"A downgrade lowers nothing.", known(t, 1, "chroma 1.5.9"), "chroma 1.5.8", known(t, 1, "chroma 1.5.9")},
+		"OtherProduct": {
+			"Both products keep their highest version.", known(t, 1, "chroma 1.5.9"), "vecturadb 1.0.0-preview.3",
+			ahead(known(t, 2, "chroma 1.5.9", "vecturadb 1.0.0-preview.3"), v1alpha1.Product("vecturadb")),
+		},
+		"Return": {
+			"Only the last product changes.", known(t, 2, "chroma 1.5.9", "vecturadb 1.0.0-preview.3"),
+			"chroma 1.5.9", known(t, 3, "vecturadb 1.0.0-preview.3", "chroma 1.5.9"),
+		},
+		"Unknown": {
+			"Raising ends no incident.", unknown(known(t, 2, "chroma 1.5.8"), "abcd2345-2"), "chroma 1.5.9",
+			ahead(unknown(known(t, 3, "chroma 1.5.9"), "abcd2345-2"), v1alpha1.Product("chroma")),
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -520,10 +536,19 @@ func TestOpened(t *testing.T) {
 		version string
 		want    Record
 	}{
-		"Ahead":  {"A Pod that is ready has opened the data with the version that was recorded ahead.", ahead(known(t, 1, "chroma 1.5.9"), "chroma"), "chroma 1.5.9", known(t, 2, "chroma 1.5.9")},
-		"Before": {"The old Pod can still be ready when the new version is recorded. It does not show that the new version works.", ahead(known(t, 1, "chroma 1.5.9"), "chroma"), "chroma 1.5.8", ahead(known(t, 1, "chroma 1.5.9"), "chroma")},
-		"Again":  {"No change, no serial.", known(t, 2, "chroma 1.5.9"), "chroma 1.5.9", known(t, 2, "chroma 1.5.9")},
-		"Other":  {"Each product has its own.", ahead(known(t, 2, "chroma 1.5.9", "vecturadb 1.0.0-preview.3"), "vecturadb"), "chroma 1.5.9", ahead(known(t, 2, "chroma 1.5.9", "vecturadb 1.0.0-preview.3"), "vecturadb")},
+		"Ahead": {
+			"A Pod that is ready has opened the data with the version that was recorded ahead.",
+			ahead(known(t, 1, "chroma 1.5.9"), "chroma"), "chroma 1.5.9", known(t, 2, "chroma 1.5.9"),
+		},
+		"Before": {
+			"The old Pod can still be ready when the new version is recorded. It does not show that the new version works.",
+			ahead(known(t, 1, "chroma 1.5.9"), "chroma"), "chroma 1.5.8", ahead(known(t, 1, "chroma 1.5.9"), "chroma"),
+		},
+		"Again": {"No change, no serial.", known(t, 2, "chroma 1.5.9"), "chroma 1.5.9", known(t, 2, "chroma 1.5.9")},
+		"Other": {
+			"Each product has its own.", ahead(known(t, 2, "chroma 1.5.9", "vecturadb 1.0.0-preview.3"), "vecturadb"), "chroma 1.5.9",
+			ahead(known(t, 2, "chroma 1.5.9", "vecturadb 1.0.0-preview.3"), "vecturadb"),
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -542,10 +567,12 @@ func TestIsRaised(t *testing.T) {
 		record Record
 		want   bool
 	}{
-		"Raised":    {"Nothing but the next version was recorded.", recovering(raised, "docker.io/chromadb/chroma:1.5.8"), true},
-		"OtherData": {"An agent or a manual edit showed that another product has opened the data.", earlier.Raise(version(t, "vecturadb 1.0.0-preview.3")).Raise(mistyped), false},
-		"Ready":     {"A server with this version was ready.", raised.Opened(mistyped), false},
-		"Declared":  {"A user declared a version.", settled(raised, "abcd2345-2"), false},
+		"Raised": {"Nothing but the next version was recorded.", recovering(raised, "docker.io/chromadb/chroma:1.5.8"), true},
+		"OtherData": {
+			"An agent or a manual edit showed that another product has opened the data.", earlier.Raise(version(t, "vecturadb 1.0.0-preview.3")).Raise(mistyped), false,
+		},
+		"Ready":    {"A server with this version was ready.", raised.Opened(mistyped), false},
+		"Declared": {"A user declared a version.", settled(raised, "abcd2345-2"), false},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -753,28 +780,59 @@ func TestDeclare(t *testing.T) {
 		want   Record // of an incident that ended; the zero Record: nothing changes
 		says   string
 	}{
-		"Ends":                 {reason: "The version and the code end the incident.", record: open, value: "1.5.9/" + incident, want: settled(known(t, 5, "chroma 1.5.9"), incident)},
-		"KnownVersion":         {reason: "Nothing newer has run.", record: open, value: "1.5.8/" + incident, want: settled(known(t, 5, "chroma 1.5.8"), incident)},
-		"BelowKnown":           {reason: "The record never falls.", record: open, value: "1.5.7/" + incident, says: "Chroma 1.5.8 has run"},
-		"OldIncident":          {reason: "A declaration names one incident.", record: open, value: "1.5.9/abcd2345-3", says: "<version>/" + incident},
-		"NoCode":               {reason: "Without a code it could mean any.", record: open, value: "1.5.9", says: "<version>/" + incident},
-		"NoVersion":            {reason: "latest is no version.", record: open, value: "latest/" + incident, says: "cannot parse version"},
-		"Placeholder":          {reason: "A user copied the command as it stands.", record: open, value: "<x.y.z>/" + incident, says: "cannot parse version"},
-		"PythonServer":         {reason: "No Chroma 0.x can have run here.", record: open, value: "0.6.3/" + incident, says: "no Chroma before 1.0.0"},
-		"Preview":              {reason: "A preview is of VecturaDB.", record: open, value: "1.0.0-preview.3/" + incident, want: settled(known(t, 5, "chroma 1.5.8", "vecturadb 1.0.0-preview.3"), incident)},
-		"PreviewBelowKnown":    {reason: "VecturaDB's own highest version does not fall either.", record: vectura, value: "1.0.0-preview.1/" + incident, says: "preview.2 has run"},
-		"PlainAfterVecturaDB":  {reason: "x.y.z could be either product, and a guess would be written for good.", record: vectura, value: "1.5.9/" + incident, says: "chroma:1.5.9/" + incident},
-		"ProductAfterVectura":  {reason: "The product can be said.", record: vectura, value: "chroma:1.5.9/" + incident, want: settled(known(t, 5, "vecturadb 1.0.0-preview.2", "chroma 1.5.9"), incident)},
-		"ReleaseOfVecturaDB":   {reason: "The product can be said.", record: open, value: "vecturadb:1.0.0/" + incident, want: settled(known(t, 5, "chroma 1.5.8", "vecturadb 1.0.0"), incident)},
-		"UnknownProduct":       {reason: "A product is one of two.", record: open, value: "Chroma:1.5.9/" + incident, says: "unknown product"},
-		"PreviewOfChroma":      {reason: "Chroma has no previews.", record: open, value: "chroma:1.0.0-preview.3/" + incident, says: "cannot parse version"},
-		"Known":                {reason: "Nothing is open: the annotation has done its work.", record: known(t, 5, "chroma 1.5.9"), value: "1.5.9/" + incident, says: "can be removed"},
-		"KnownAndMalformed":    {reason: "Nothing is open, whatever it says.", record: known(t, 5, "chroma 1.5.9"), value: "x", says: "can be removed"},
-		"None":                 {reason: "There is no declaration.", record: open, value: ""},
-		"WithoutAnyKnowledge":  {reason: "A PVC of others gets its first version.", record: unknown(known(t, 0), incident), value: "1.5.9/" + incident, want: settled(known(t, 1, "chroma 1.5.9"), incident)},
-		"Recovery":             {reason: "The recovery image cannot read the data. The same repository has the version that ran.", record: recovering(unknown(known(t, 4, "chroma 1.4.1"), incident), "mirror.example/c:1.4.1"), value: "1.5.9/" + incident, want: settled(recovering(known(t, 5, "chroma 1.5.9"), "mirror.example/c:1.5.9"), incident)},
-		"RecoveryOtherProduct": {reason: "The repository has another product.", record: recovering(unknown(known(t, 4, "chroma 1.5.9"), incident), "mirror.example/c:1.5.9"), value: "vecturadb:1.0.0/" + incident, want: settled(known(t, 5, "chroma 1.5.9", "vecturadb 1.0.0"), incident)},
-		"OfTheOriginalService": {reason: "A code of the original operator is as good.", record: unknown(known(t, 0, "chroma 1.5.9"), "Inc-42"), value: "1.5.9/Inc-42", want: settled(known(t, 1, "chroma 1.5.9"), "Inc-42")},
+		"Ends": {
+			reason: "The version and the code end the incident.", record: open, value: "1.5.9/" + incident, want: settled(known(t, 5, "chroma 1.5.9"), incident),
+		},
+		"KnownVersion": {reason: "Nothing newer has run.", record: open, value: "1.5.8/" + incident, want: settled(known(t, 5, "chroma 1.5.8"), incident)},
+		"BelowKnown":   {reason: "The record never falls.", record: open, value: "1.5.7/" + incident, says: "Chroma 1.5.8 has run"},
+		"OldIncident":  {reason: "A declaration names one incident.", record: open, value: "1.5.9/abcd2345-3", says: "<version>/" + incident},
+		"NoCode":       {reason: "Without a code it could mean any.", record: open, value: "1.5.9", says: "<version>/" + incident},
+		"NoVersion":    {reason: "latest is no version.", record: open, value: "latest/" + incident, says: "cannot parse version"},
+		"Placeholder":  {reason: "A user copied the command as it stands.", record: open, value: "<x.y.z>/" + incident, says: "cannot parse version"},
+		"PythonServer": {reason: "No Chroma 0.x can have run here.", record: open, value: "0.6.3/" + incident, says: "no Chroma before 1.0.0"},
+		"Preview": {
+			reason: "A preview is of VecturaDB.",
+			record: open, value: "1.0.0-preview.3/" + incident, want: settled(known(t, 5, "chroma 1.5.8", "vecturadb 1.0.0-preview.3"), incident),
+		},
+		"PreviewBelowKnown": {
+			reason: "VecturaDB's own highest version does not fall either.", record: vectura, value: "1.0.0-preview.1/" + incident, says: "preview.2 has run",
+		},
+		"PlainAfterVecturaDB": {
+			reason: "x.y.z could be either product, and a guess would be written for good.",
+			record: vectura, value: "1.5.9/" + incident, says: "chroma:1.5.9/" + incident,
+		},
+		"ProductAfterVectura": {
+			reason: "The product can be said.",
+			record: vectura, value: "chroma:1.5.9/" + incident, want: settled(known(t, 5, "vecturadb 1.0.0-preview.2", "chroma 1.5.9"), incident),
+		},
+		"ReleaseOfVecturaDB": {
+			reason: "The product can be said.",
+			record: open, value: "vecturadb:1.0.0/" + incident, want: settled(known(t, 5, "chroma 1.5.8", "vecturadb 1.0.0"), incident),
+		},
+		"UnknownProduct":  {reason: "A product is one of two.", record: open, value: "Chroma:1.5.9/" + incident, says: "unknown product"},
+		"PreviewOfChroma": {reason: "Chroma has no previews.", record: open, value: "chroma:1.0.0-preview.3/" + incident, says: "cannot parse version"},
+		"Known": {
+			reason: "Nothing is open: the annotation has done its work.", record: known(t, 5, "chroma 1.5.9"), value: "1.5.9/" + incident, says: "can be removed",
+		},
+		"KnownAndMalformed": {reason: "Nothing is open, whatever it says.", record: known(t, 5, "chroma 1.5.9"), value: "x", says: "can be removed"},
+		"None":              {reason: "There is no declaration.", record: open, value: ""},
+		"WithoutAnyKnowledge": {
+			reason: "A PVC of others gets its first version.",
+			record: unknown(known(t, 0), incident), value: "1.5.9/" + incident, want: settled(known(t, 1, "chroma 1.5.9"), incident),
+		},
+		"Recovery": {
+			reason: "The recovery image cannot read the data. The same repository has the version that ran.",
+			record: recovering(unknown(known(t, 4, "chroma 1.4.1"), incident), "mirror.example/c:1.4.1"), value: "1.5.9/" + incident,
+			want: settled(recovering(known(t, 5, "chroma 1.5.9"), "mirror.example/c:1.5.9"), incident),
+		},
+		"RecoveryOtherProduct": {
+			reason: "The repository has another product.", record: recovering(unknown(known(t, 4, "chroma 1.5.9"), incident), "mirror.example/c:1.5.9"),
+			value: "vecturadb:1.0.0/" + incident, want: settled(known(t, 5, "chroma 1.5.9", "vecturadb 1.0.0"), incident),
+		},
+		"OfTheOriginalService": {
+			reason: "A code of the original operator is as good.",
+			record: unknown(known(t, 0, "chroma 1.5.9"), "Inc-42"), value: "1.5.9/Inc-42", want: settled(known(t, 1, "chroma 1.5.9"), "Inc-42"),
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -810,8 +868,9 @@ func TestRecoveryImageNeedsRecordedVersion(t *testing.T) {
 func TestStatusFields(t *testing.T) {
 	full := v1alpha1.ChromaStatus{}
 	Record{
-		PVCUID: "a", Serial: 1, Last: v1alpha1.ProductChroma, Versions: map[v1alpha1.Product]compatibility.Version{v1alpha1.ProductChroma: version(t, "chroma 1.5.9")},
-		Ahead: []v1alpha1.Product{v1alpha1.ProductChroma}, Unknown: true, Incident: "b", Settled: []string{"c"}, Schema: Schema,
+		PVCUID: "a", Serial: 1, Last: v1alpha1.ProductChroma,
+		Versions: map[v1alpha1.Product]compatibility.Version{v1alpha1.ProductChroma: version(t, "chroma 1.5.9")},
+		Ahead:    []v1alpha1.Product{v1alpha1.ProductChroma}, Unknown: true, Incident: "b", Settled: []string{"c"}, Schema: Schema,
 	}.WriteStatus(&full)
 	raw, err := json.Marshal(full)
 	if err != nil {

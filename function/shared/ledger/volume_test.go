@@ -37,7 +37,8 @@ func TestJoined(t *testing.T) {
 		"LostStarted": {"The server has started since.", lostRecord, found("1.5.8"), "chroma 1.5.9", ahead(known(t, 1, "chroma 1.5.9"), v1alpha1.ProductChroma)},
 		"LostEmpty":   {"No server has opened the volume.", lostRecord, v1alpha1.VolumeStatus{State: v1alpha1.VolumeEmpty}, "", known(t, 1)},
 		"LostUnprotected": {
-			"A new volume without protection has another state.", lostRecord, v1alpha1.VolumeStatus{State: v1alpha1.VolumeLogIncomplete, WasEmpty: true}, "", known(t, 1),
+			"A new volume without protection has another state.",
+			lostRecord, v1alpha1.VolumeStatus{State: v1alpha1.VolumeLogIncomplete, WasEmpty: true}, "", known(t, 1),
 		},
 		"NotShown":    {"The user has to declare the version.", lostRecord, v1alpha1.VolumeStatus{State: v1alpha1.VolumeRefused}, "", lostRecord},
 		"NotAVersion": {"A newer agent can report what this function does not know.", lostRecord, found("?"), "", lostRecord},

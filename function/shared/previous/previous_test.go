@@ -71,14 +71,19 @@ func TestIntent(t *testing.T) {
 	}{
 		"Offline": {
 			reason: "Without managedFields all but status and system metadata counts as ours.",
-			want: map[string]any{"apiVersion": "v1", "kind": "Pod", "metadata": map[string]any{"name": "a", "namespace": "b", "labels": map[string]any{"ours": "1", "theirs": "2"}},
-				"spec": observed(t).Object["spec"]},
+			want: map[string]any{"apiVersion": "v1", "kind": "Pod",
+				"metadata": map[string]any{"name": "a", "namespace": "b", "labels": map[string]any{"ours": "1", "theirs": "2"}},
+				"spec":     observed(t).Object["spec"]},
 		},
 		"OurFields": {
 			reason:  "Only what we applied, with the keys of the list items it stands in.",
 			managed: []any{entry(t, "kubectl", "Update", "2026-01-02T00:00:00Z", "", labels), entry(t, ours, "Apply", "2026-01-01T00:00:00Z", "", ports)},
 			want: map[string]any{"apiVersion": "v1", "kind": "Pod", "metadata": map[string]any{"name": "a", "namespace": "b", "labels": map[string]any{"ours": "1"}},
-				"spec": map[string]any{"terminationGracePeriodSeconds": 30.0, "containers": []any{map[string]any{"name": "server", "ports": []any{map[string]any{"name": "http", "containerPort": 8000.0, "protocol": "TCP"}}}}}},
+				"spec": map[string]any{
+					"terminationGracePeriodSeconds": 30.0, "containers": []any{
+						map[string]any{"name": "server", "ports": []any{map[string]any{"name": "http", "containerPort": 8000.0, "protocol": "TCP"}}},
+					},
+				}},
 		},
 		"TakenOver": {
 			reason:  "Of two XRs that applied it the newer one counts.",
@@ -87,9 +92,12 @@ func TestIntent(t *testing.T) {
 				"spec": map[string]any{"containers": []any{map[string]any{"name": "server", "image": "chroma:1.5.9"}}}},
 		},
 		"NotOfASubresource": {
-			reason:  "What was applied to a subresource is not our intent of the object, nor is what we updated.",
-			managed: []any{entry(t, ours, "Apply", "2026-01-02T00:00:00Z", "status", image), entry(t, ours, "Update", "2026-01-03T00:00:00Z", "", image), entry(t, ours, "Apply", "2026-01-01T00:00:00Z", "", labels)},
-			want:    map[string]any{"apiVersion": "v1", "kind": "Pod", "metadata": map[string]any{"name": "a", "namespace": "b", "labels": map[string]any{"ours": "1"}}},
+			reason: "What was applied to a subresource is not our intent of the object, nor is what we updated.",
+			managed: []any{
+				entry(t, ours, "Apply", "2026-01-02T00:00:00Z", "status", image), entry(t, ours, "Update", "2026-01-03T00:00:00Z", "", image),
+				entry(t, ours, "Apply", "2026-01-01T00:00:00Z", "", labels),
+			},
+			want: map[string]any{"apiVersion": "v1", "kind": "Pod", "metadata": map[string]any{"name": "a", "namespace": "b", "labels": map[string]any{"ours": "1"}}},
 		},
 	}
 	for name, tc := range cases {

@@ -146,19 +146,39 @@ func TestPlan(t *testing.T) {
 		retries []chroma.Retry
 		again   time.Duration
 	}{
-		"Unnamed":     {"An observed resource that the decider does not name is kept.", Input{Observed: observed}, nil, map[string]string{"a": "old", "b": "old"}, nil, 0},
-		"Keep":        {"Keep is the default policy.", Input{Observed: observed}, []Resource{{Role: "a", Manifest: "new"}}, map[string]string{"a": "old", "b": "old"}, nil, 0},
+		"Unnamed": {
+			"An observed resource that the decider does not name is kept.", Input{Observed: observed}, nil, map[string]string{"a": "old", "b": "old"}, nil, 0,
+		},
+		"Keep": {
+			"Keep is the default policy.", Input{Observed: observed}, []Resource{{Role: "a", Manifest: "new"}}, map[string]string{"a": "old", "b": "old"}, nil, 0,
+		},
 		"KeepNothing": {"A resource that does not exist cannot be kept.", Input{}, []Resource{{Role: "a"}}, map[string]string{}, nil, 0},
 		"Apply":       {"The manifest is sent.", Input{Observed: observed}, apply, map[string]string{"a": "new", "b": "old"}, nil, 0},
 		"Create":      {"The name is free.", Input{Names: map[string]reconcile.Found{"a": found()}}, apply, map[string]string{"a": "new"}, nil, 0},
 		"Obstacle":    {"Another owner has the name.", Input{Names: map[string]reconcile.Found{"a": found(object("a"))}}, apply, map[string]string{}, nil, 0},
-		"Delete":      {"Crossplane deletes what is left out.", Input{Observed: observed}, []Resource{{Role: "a", Policy: Delete}}, map[string]string{"b": "old"}, nil, 0},
-		"Deleting":    {"An object that is being deleted would be created again.", Input{Observed: map[string]*unstructured.Unstructured{"a": object("old", deleting), "b": object("old", deleting)}}, apply, map[string]string{}, nil, 0},
-		"Refused":     {"A refused write keeps the object.", Input{Observed: observed, Retries: refused(4 * time.Second)}, apply, map[string]string{"a": "old", "b": "old"}, refused(4 * time.Second), 6 * time.Second},
-		"Due":         {"The write is tried again.", Input{Observed: observed, Retries: refused(10 * time.Second)}, apply, map[string]string{"a": "new", "b": "old"}, tried, soon},
-		"DueUntried":  {"A refusal that is due is forgotten when the write is not tried.", Input{Observed: observed, Retries: refused(10 * time.Second)}, nil, map[string]string{"a": "old", "b": "old"}, nil, 0},
+		"Delete": {
+			"Crossplane deletes what is left out.", Input{Observed: observed}, []Resource{{Role: "a", Policy: Delete}}, map[string]string{"b": "old"}, nil, 0,
+		},
+		"Deleting": {
+			"An object that is being deleted would be created again.",
+			Input{Observed: map[string]*unstructured.Unstructured{"a": object("old", deleting), "b": object("old", deleting)}}, apply, map[string]string{}, nil, 0,
+		},
+		"Refused": {
+			"A refused write keeps the object.", Input{Observed: observed, Retries: refused(4 * time.Second)}, apply,
+			map[string]string{"a": "old", "b": "old"}, refused(4 * time.Second), 6 * time.Second,
+		},
+		"Due": {
+			"The write is tried again.", Input{Observed: observed, Retries: refused(10 * time.Second)}, apply, map[string]string{"a": "new", "b": "old"}, tried, soon,
+		},
+		"DueUntried": {
+			"A refusal that is due is forgotten when the write is not tried.",
+			Input{Observed: observed, Retries: refused(10 * time.Second)}, nil, map[string]string{"a": "old", "b": "old"}, nil, 0,
+		},
 		"Interrupted": {"Only the status is written. It has the refusals.",
-			Input{Observed: observed, Retries: refused(10 * time.Second), Content: map[string]string{"a": "new", "b": "new"}, Conditions: synced(strings.Replace(refusedA, `"a"`, `"b"`, 1))},
+			Input{
+				Observed: observed, Retries: refused(10 * time.Second), Content: map[string]string{"a": "new", "b": "new"},
+				Conditions: synced(strings.Replace(refusedA, `"a"`, `"b"`, 1)),
+			},
 			apply, map[string]string{"a": "old", "b": "old"},
 			append(refused(10*time.Second), chroma.Retry{Role: "b", Attempts: 1, Last: metav1.NewTime(now), Refused: "new", Message: "exceeded quota"}), soon},
 	}
@@ -242,7 +262,8 @@ func TestObjectAroundManifest(t *testing.T) {
 			"name": "demo-thing", "namespace": "apps", "labels": map[string]any{"of": "demo"}, "annotations": map[string]any{AnnotationReconcileRequest: "2"},
 		},
 		"spec": map[string]any{
-			"managementPolicies": []any{"Observe", "Create"}, "providerConfigRef": map[string]any{"kind": "", "name": ""}, "forProvider": map[string]any{"manifest": manifest},
+			"managementPolicies": []any{"Observe", "Create"}, "providerConfigRef": map[string]any{"kind": "", "name": ""},
+			"forProvider": map[string]any{"manifest": manifest},
 		},
 	}
 	if diff := cmp.Diff(want, got); diff != "" {

@@ -33,26 +33,47 @@ func TestRefusedWritesWait(t *testing.T) {
 		after    time.Duration
 		want     []Refusal
 	}{
-		"Nothing":        {"The last reconciliation succeeded.", "", nil, false, 0, nil},
-		"OtherError":     {"No write was refused.", "cannot compose resources: cannot run", nil, false, 0, nil},
-		"Garbled":        {"The role has no quotes.", "cannot apply composed resource a: no", nil, false, 0, nil},
-		"Refused":        {"The write waits, and the API server's message is known.", forbidden, nil, false, 0, []Refusal{{first, 10 * time.Second}}},
-		"PermissionToo":  {"Crossplane puts another error first when its ServiceAccount lacks a verb.", "[" + forbidden, nil, false, 0, []Refusal{{first, 10 * time.Second}}},
-		"Invalid":        {"Invalid objects are listed without a message.", "Unsynced resources: a, b", nil, true, 0, invalid},
-		"ThreeInvalid":   {"Three objects are listed with an and.", "Unsynced resources: a, b, and c", nil, true, 0, three},
-		"MoreInvalid":    {"Crossplane names three objects at most.", "Unsynced resources: a, b, c, and 2 more", nil, true, 0, three},
-		"Unwanted":       {"The function does not retry an object that is no longer wanted.", "Unsynced resources: unwanted", nil, false, 0, nil},
-		"SameCondition":  {"The same condition is not counted twice.", forbidden, []chroma.Retry{first}, false, 4 * time.Second, []Refusal{{first, 6 * time.Second}}},
-		"Waiting":        {"The write still waits after a reconciliation without it.", "", []chroma.Retry{first}, false, 4 * time.Second, []Refusal{{first, 6 * time.Second}}},
-		"Due":            {"The write is tried.", "", []chroma.Retry{first}, false, 10 * time.Second, []Refusal{{tried, 0}}},
-		"DueObserved":    {"The refusal of an existing object lasts until the write succeeds.", "", []chroma.Retry{first}, true, 10 * time.Second, []Refusal{{tried, 0}}},
-		"Again":          {"A second refusal waits twice as long.", forbidden, []chroma.Retry{first}, false, 11 * time.Second, []Refusal{{retry("a", 2, 11*time.Second, quota), 20 * time.Second}}},
-		"AgainObserved":  {"So does the refusal of an existing object.", "Unsynced resources: a", []chroma.Retry{tried}, true, 11 * time.Second, []Refusal{{retry("a", 2, 11*time.Second, quota), 20 * time.Second}}},
-		"Longest":        {"The wait is a minute at most.", forbidden, []chroma.Retry{retry("a", 7, 0, quota)}, false, time.Hour, []Refusal{{retry("a", 8, time.Hour, quota), time.Minute}}},
-		"Written":        {"It was tried, exists, and was not refused.", "", []chroma.Retry{tried}, true, 12 * time.Second, nil},
-		"NotYetObserved": {"The object does not exist yet: the cache is old, or another error ended the reconciliation.", "", []chroma.Retry{tried}, false, 12 * time.Second, []Refusal{{tried, 0}}},
-		"OtherContent":   {"Other content is tried at once.", "", []chroma.Retry{other}, false, 0, nil},
-		"OtherRefused":   {"Other content that is refused has its own back-off.", forbidden, []chroma.Retry{other}, false, 4 * time.Second, []Refusal{{retry("a", 1, 4*time.Second, quota), 10 * time.Second}}},
+		"Nothing":    {"The last reconciliation succeeded.", "", nil, false, 0, nil},
+		"OtherError": {"No write was refused.", "cannot compose resources: cannot run", nil, false, 0, nil},
+		"Garbled":    {"The role has no quotes.", "cannot apply composed resource a: no", nil, false, 0, nil},
+		"Refused":    {"The write waits, and the API server's message is known.", forbidden, nil, false, 0, []Refusal{{first, 10 * time.Second}}},
+		"PermissionToo": {
+			"Crossplane puts another error first when its ServiceAccount lacks a verb.", "[" + forbidden, nil, false, 0, []Refusal{{first, 10 * time.Second}},
+		},
+		"Invalid":       {"Invalid objects are listed without a message.", "Unsynced resources: a, b", nil, true, 0, invalid},
+		"ThreeInvalid":  {"Three objects are listed with an and.", "Unsynced resources: a, b, and c", nil, true, 0, three},
+		"MoreInvalid":   {"Crossplane names three objects at most.", "Unsynced resources: a, b, c, and 2 more", nil, true, 0, three},
+		"Unwanted":      {"The function does not retry an object that is no longer wanted.", "Unsynced resources: unwanted", nil, false, 0, nil},
+		"SameCondition": {"The same condition is not counted twice.", forbidden, []chroma.Retry{first}, false, 4 * time.Second, []Refusal{{first, 6 * time.Second}}},
+		"Waiting": {
+			"The write still waits after a reconciliation without it.", "", []chroma.Retry{first}, false, 4 * time.Second, []Refusal{{first, 6 * time.Second}},
+		},
+		"Due": {"The write is tried.", "", []chroma.Retry{first}, false, 10 * time.Second, []Refusal{{tried, 0}}},
+		"DueObserved": {
+			"The refusal of an existing object lasts until the write succeeds.", "", []chroma.Retry{first}, true, 10 * time.Second, []Refusal{{tried, 0}},
+		},
+		"Again": {
+			"A second refusal waits twice as long.", forbidden, []chroma.Retry{first}, false, 11 * time.Second,
+			[]Refusal{{retry("a", 2, 11*time.Second, quota), 20 * time.Second}},
+		},
+		"AgainObserved": {
+			"So does the refusal of an existing object.", "Unsynced resources: a", []chroma.Retry{tried}, true,
+			11 * time.Second, []Refusal{{retry("a", 2, 11*time.Second, quota), 20 * time.Second}},
+		},
+		"Longest": {
+			"The wait is a minute at most.", forbidden, []chroma.Retry{retry("a", 7, 0, quota)}, false,
+			time.Hour, []Refusal{{retry("a", 8, time.Hour, quota), time.Minute}},
+		},
+		"Written": {"It was tried, exists, and was not refused.", "", []chroma.Retry{tried}, true, 12 * time.Second, nil},
+		"NotYetObserved": {
+			"The object does not exist yet: the cache is old, or another error ended the reconciliation.",
+			"", []chroma.Retry{tried}, false, 12 * time.Second, []Refusal{{tried, 0}},
+		},
+		"OtherContent": {"Other content is tried at once.", "", []chroma.Retry{other}, false, 0, nil},
+		"OtherRefused": {
+			"Other content that is refused has its own back-off.", forbidden, []chroma.Retry{other}, false, 4 * time.Second,
+			[]Refusal{{retry("a", 1, 4*time.Second, quota), 10 * time.Second}},
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -84,7 +105,9 @@ func TestRefusedWritesWait(t *testing.T) {
 
 // The function retries after 10, 20 and 40 seconds, then every minute.
 func TestBackoffGrowsToOneMinute(t *testing.T) {
-	for attempts, want := range map[int32]time.Duration{1: 10 * time.Second, 2: 20 * time.Second, 3: 40 * time.Second, 4: time.Minute, 5: time.Minute, 1 << 30: time.Minute} {
+	for attempts, want := range map[int32]time.Duration{
+		1: 10 * time.Second, 2: 20 * time.Second, 3: 40 * time.Second, 4: time.Minute, 5: time.Minute, 1 << 30: time.Minute,
+	} {
 		if got := Backoff(attempts); got != want {
 			t.Errorf("after %d refused writes: want %s, got %s", attempts, want, got)
 		}

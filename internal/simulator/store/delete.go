@@ -33,7 +33,8 @@ func (s *Store) Delete(key Key, o DeleteOptions) error {
 		return NewNotFound(key)
 	}
 	if o.UID != "" && o.UID != live.GetUID() {
-		return apierrors.NewConflict(key.Resource(), key.Name, fmt.Errorf("Precondition failed: UID in precondition: %s, UID in object meta: %s", o.UID, live.GetUID()))
+		return apierrors.NewConflict(key.Resource(), key.Name,
+			fmt.Errorf("Precondition failed: UID in precondition: %s, UID in object meta: %s", o.UID, live.GetUID()))
 	}
 	request := Request{Actor: o.Actor, Verb: VerbDelete, Key: key, Object: live, Before: live}
 	if err := s.config.Admission(&request); err != nil {

@@ -26,7 +26,8 @@ func NewForbidden(key Key, format string, args ...any) error {
 
 // NewConflict is a 409: the object has changed since the client read it.
 func NewConflict(key Key) error {
-	return apierrors.NewConflict(key.Resource(), key.Name, errors.New("the object has been modified; please apply your changes to the latest version and try again"))
+	return apierrors.NewConflict(key.Resource(), key.Name,
+		errors.New("the object has been modified; please apply your changes to the latest version and try again"))
 }
 
 // NewNotFound is a 404.

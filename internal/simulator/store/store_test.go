@@ -133,7 +133,8 @@ func TestValidation(t *testing.T) {
 	bind := func(o *unstructured.Unstructured) {
 		o.Object["status"] = map[string]any{"phase": "Bound", "capacity": map[string]any{"storage": "2Gi"}}
 	}
-	const immutable = `PersistentVolumeClaim "c" is invalid: spec: Forbidden: spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims`
+	const immutable = `PersistentVolumeClaim "c" is invalid: spec: Forbidden: ` +
+		`spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims`
 	cases := map[string]struct {
 		reason string
 		first  *unstructured.Unstructured
@@ -141,12 +142,21 @@ func TestValidation(t *testing.T) {
 		second *unstructured.Unstructured
 		want   string
 	}{
-		"SizeZero":        {reason: "A PVC of no size.", first: pvc("0"), want: `PersistentVolumeClaim "c" is invalid: spec.resources[storage]: Invalid value: "0": must be greater than zero`},
-		"PendingGrows":    {reason: "A PVC that is not bound cannot change.", first: pvc("1Gi"), second: pvc("2Gi"), want: immutable},
-		"BoundShrinks":    {reason: "Not below its capacity.", first: pvc("2Gi"), status: bind, second: pvc("1Gi"), want: `PersistentVolumeClaim "c" is invalid: spec.resources.requests.storage: Forbidden: field can not be less than status.capacity`},
+		"SizeZero": {
+			reason: "A PVC of no size.",
+			first:  pvc("0"), want: `PersistentVolumeClaim "c" is invalid: spec.resources[storage]: Invalid value: "0": must be greater than zero`,
+		},
+		"PendingGrows": {reason: "A PVC that is not bound cannot change.", first: pvc("1Gi"), second: pvc("2Gi"), want: immutable},
+		"BoundShrinks": {
+			reason: "Not below its capacity.",
+			first:  pvc("2Gi"), status: bind, second: pvc("1Gi"),
+			want: `PersistentVolumeClaim "c" is invalid: spec.resources.requests.storage: Forbidden: field can not be less than status.capacity`,
+		},
 		"BoundGrows":      {reason: "A bound PVC may grow.", first: pvc("2Gi"), status: bind, second: pvc("3Gi")},
 		"PodImageChanges": {reason: "The image of a Pod may change.", first: pod("a:1"), second: pod("a:2")},
-		"PodWithoutImage": {reason: "A late write can bring back a Pod whose image was a user's.", first: pod(""), want: `Pod "c" is invalid: spec.containers[0].image: Required value`},
+		"PodWithoutImage": {
+			reason: "A late write can bring back a Pod whose image was a user's.", first: pod(""), want: `Pod "c" is invalid: spec.containers[0].image: Required value`,
+		},
 		"PodFieldChanges": {
 			reason: "Nothing else of it.", first: pod("a:1"),
 			second: func() *unstructured.Unstructured {
@@ -154,9 +164,13 @@ func TestValidation(t *testing.T) {
 				_ = unstructured.SetNestedField(p.Object, "Never", "spec", "restartPolicy")
 				return p
 			}(),
-			want: "Pod \"c\" is invalid: spec: Forbidden: pod updates may not change fields other than `spec.containers[*].image`,`spec.initContainers[*].image`,`spec.activeDeadlineSeconds`,`spec.tolerations` (only additions to existing tolerations),`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was previously negative)",
+			want: "Pod \"c\" is invalid: spec: Forbidden: " +
+				"pod updates may not change fields other than `spec.containers[*].image`,`spec.initContainers[*].image`,`spec.activeDeadlineSeconds`,`spec.tolerations` " +
+				"(only additions to existing tolerations),`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was previously negative)",
 		},
-		"PortNames":   {reason: "Two ports need two names.", first: service("http", "http"), want: `Service "c" is invalid: spec.ports[1].name: Duplicate value: "http"`},
+		"PortNames": {
+			reason: "Two ports need two names.", first: service("http", "http"), want: `Service "c" is invalid: spec.ports[1].name: Duplicate value: "http"`,
+		},
 		"PortNoName":  {reason: "Only a single port needs no name.", first: service("http", ""), want: `Service "c" is invalid: spec.ports[1].name: Required value`},
 		"PortNumbers": {reason: "Ports have names of their own.", first: service("http", "tcp-8001")},
 		"UnknownField": {

@@ -75,7 +75,8 @@ func oneController(key Key, after *unstructured.Unstructured) error {
 	if len(controllers) < 2 {
 		return nil
 	}
-	return NewInvalid(key, `metadata.ownerReferences: Invalid value: [%v]: Only one reference can have Controller set to true. Found "true" in references for %s and %s`,
+	return NewInvalid(key,
+		`metadata.ownerReferences: Invalid value: [%v]: Only one reference can have Controller set to true. Found "true" in references for %s and %s`,
 		untyped.At[any](after, "metadata", "ownerReferences"), controllers[0], controllers[1])
 }
 
@@ -88,7 +89,8 @@ func validatePod(key Key, before, after *unstructured.Unstructured) error {
 		}
 		for _, name := range []string{"cpu", "memory"} {
 			if request, limit := untyped.Text(container, "resources", "requests", name), untyped.Text(container, "resources", "limits", name); greater(request, limit) {
-				return NewInvalid(key, "spec.containers[%d].resources.requests: Invalid value: %q: must be less than or equal to %s limit of %s", index, request, name, limit)
+				return NewInvalid(key, "spec.containers[%d].resources.requests: Invalid value: %q: must be less than or equal to %s limit of %s",
+					index, request, name, limit)
 			}
 		}
 		index++
@@ -97,7 +99,8 @@ func validatePod(key Key, before, after *unstructured.Unstructured) error {
 		return nil
 	}
 	return NewInvalid(key, "spec: Forbidden: pod updates may not change fields other than `spec.containers[*].image`,`spec.initContainers[*].image`,"+
-		"`spec.activeDeadlineSeconds`,`spec.tolerations` (only additions to existing tolerations),`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was previously negative)")
+		"`spec.activeDeadlineSeconds`,`spec.tolerations` (only additions to existing tolerations),`spec.terminationGracePeriodSeconds` "+
+		"(allow it to be set to 1 if it was previously negative)")
 }
 
 // fixedPodSpec leaves out what may change: images, and the node that the scheduler binds.

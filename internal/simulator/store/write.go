@@ -83,7 +83,8 @@ func (s *Store) Apply(intent *unstructured.Unstructured, o Options) (*unstructur
 	case o.Subresource != "":
 		return nil, NewNotFound(key)
 	case intent.GetUID() != "":
-		return nil, apierrors.NewConflict(key.Resource(), key.Name, fmt.Errorf("uid mismatch: the provided object specified uid %s, and no existing object was found", intent.GetUID()))
+		return nil, apierrors.NewConflict(key.Resource(), key.Name,
+			fmt.Errorf("uid mismatch: the provided object specified uid %s, and no existing object was found", intent.GetUID()))
 	}
 	part := Copy(partOf(intent, o.Subresource))
 	unstructured.RemoveNestedField(part.Object, "metadata", "resourceVersion")

@@ -27,7 +27,8 @@ func TestRestoreIsAnnouncedOnManyConnections(t *testing.T) {
 			fmt.Fprintf(w, `{"max_batch_size": %d}`, batchSize)
 		}))
 		frontends, _ := url.Parse(server.URL)
-		gateway := httptest.NewServer(proxy.NewForwarder(frontends, harm.Distributed, proxy.NewTransport(&net.Dialer{}), func(_ http.ResponseWriter, err error) { t.Error(err) }))
+		gateway := httptest.NewServer(proxy.NewForwarder(frontends, harm.Distributed, proxy.NewTransport(&net.Dialer{}),
+			func(_ http.ResponseWriter, err error) { t.Error(err) }))
 		stop := New(Config{URL: gateway.URL, Restores: true, Transport: gateway.Client().Transport}).AnnounceRestore(t.Context())
 		stop()
 		gateway.Close()

@@ -30,10 +30,12 @@ func TestAdmit(t *testing.T) {
 		"OldKey":               {can: single, wanted: `{"metadata": {"$a": 1}}`, refusal: `"$a"`},
 		"IntoChroma0":          {can: abilities{MaxBatchSize: 41666, legacy: true}, wanted: `{}`, refusal: "Chroma 0.x"},
 		"Vald":                 {can: single, wanted: `{"tenant": ""}`, refusal: "only a Vald"},
-		"OtherFunction":        {can: single, wanted: `{"configuration": {"embedding_function": {"type": "known", "name": "a"}}}`, existing: `{}`, refusal: "embedding function"},
-		"ShortName":            {can: single, wanted: `{"name": "x"}`, refusal: "3 to 512"},
-		"OtherTuning":          {can: single, wanted: large, existing: `{"configuration": {"hnsw": {"ef_search": 1}}}`, change: "own settings"},
-		"OtherSchema":          {can: vectura, wanted: sparse, existing: `{}`, change: "keeps its own schema"},
+		"OtherFunction": {
+			can: single, wanted: `{"configuration": {"embedding_function": {"type": "known", "name": "a"}}}`, existing: `{}`, refusal: "embedding function",
+		},
+		"ShortName":   {can: single, wanted: `{"name": "x"}`, refusal: "3 to 512"},
+		"OtherTuning": {can: single, wanted: large, existing: `{"configuration": {"hnsw": {"ef_search": 1}}}`, change: "own settings"},
+		"OtherSchema": {can: vectura, wanted: sparse, existing: `{}`, change: "keeps its own schema"},
 	} {
 		parse := func(text string) *transfer.Collection {
 			collection := &transfer.Collection{Tenant: "acme", Database: "shop", Name: "docs"}

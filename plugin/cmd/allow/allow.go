@@ -29,8 +29,10 @@ annotations that the change needs.`,
   kubectl chroma allow downgrade demo --revoke`,
 	},
 		newPermission(f, "downgrade", "Allow downgrades within one data format, until you revoke it", chroma.AnnotationAllowDowngrade),
-		newPermission(f, "format-downgrade", "Allow downgrades to another data format, until you revoke it", chroma.AnnotationAllowDowngrade, chroma.AnnotationAllowFormatDowngrade),
-		newPermission(f, "product-change", "Allow the change from VecturaDB, a fork of Chroma, back to Chroma", chroma.AnnotationAllowProductChange, chroma.AnnotationAllowDowngrade, chroma.AnnotationAllowFormatDowngrade),
+		newPermission(f, "format-downgrade", "Allow downgrades to another data format, until you revoke it",
+			chroma.AnnotationAllowDowngrade, chroma.AnnotationAllowFormatDowngrade),
+		newPermission(f, "product-change", "Allow the change from VecturaDB, a fork of Chroma, back to Chroma",
+			chroma.AnnotationAllowProductChange, chroma.AnnotationAllowDowngrade, chroma.AnnotationAllowFormatDowngrade),
 		newUntestedUpgrade(f),
 		newDataChange(f),
 		newChange(f),
@@ -125,7 +127,8 @@ func risks(verdict change.Verdict) string {
 func (o *options) distributed(v *live.View) (change.Action, error) {
 	name, blocked := change.Name(v.Object), live.ConditionOf(v.XR, string(finding.UpgradeBlocked))
 	if o.image != "" || len(o.keys) > 1 {
-		return change.Action{}, exit.Errorf(exit.Usage, "%s is distributed, and has a version instead of an image. To allow an older one: kubectl chroma allow downgrade %s", name, change.Arguments(v.Object))
+		return change.Action{}, exit.Errorf(exit.Usage,
+			"%s is distributed, and has a version instead of an image. To allow an older one: kubectl chroma allow downgrade %s", name, change.Arguments(v.Object))
 	}
 	if blocked.Status != "True" {
 		return change.Action{Explanation: name + " does not ask for an older version. No permission is needed."}, nil
@@ -137,7 +140,8 @@ func (o *options) distributed(v *live.View) (change.Action, error) {
 	if history := v.Chroma.Status.VersionHistory; len(history) > 0 {
 		migrated = "Version " + history[len(history)-1]
 	}
-	action := o.write(v, fmt.Sprintf("Allow version %s on the database of %s?", wanted, name), map[string]any{chroma.AnnotationAllowDowngrade: chroma.AnnotationTrue})
+	action := o.write(v, fmt.Sprintf("Allow version %s on the database of %s?", wanted, name),
+		map[string]any{chroma.AnnotationAllowDowngrade: chroma.AnnotationTrue})
 	action.Explanation = migrated + " has migrated the database. Chroma cannot undo a migration, and an older version was never tested after it."
 	return action, nil
 }

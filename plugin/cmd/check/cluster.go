@@ -77,7 +77,8 @@ func (c *checker) storageClass(ctx context.Context, wanted string) {
 	case len(classes) == 0:
 		c.addf(name, failed, "the cluster has no default StorageClass, and no other one. Install a storage driver. To see the result: kubectl get storageclasses")
 	default:
-		c.addf(name, failed, "the cluster has no default StorageClass: set spec.storage.storageClass. Or choose a default: kubectl annotate --overwrite storageclass %s %s=true",
+		c.addf(name, failed,
+			"the cluster has no default StorageClass: set spec.storage.storageClass. Or choose a default: kubectl annotate --overwrite storageclass %s %s=true",
 			classes[0].GetName(), annotationDefault)
 	}
 }

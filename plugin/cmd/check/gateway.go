@@ -137,7 +137,8 @@ func (c *checker) gatewayPod(ctx context.Context, v *live.View, via *cluster.Cli
 	case ctx.Err() != nil, apierrors.IsForbidden(err):
 		c.addf(name, skipped, "%s: %v", pod.GetName(), err)
 	case exit.CodeOf(err) == exit.TimedOut:
-		c.addf(name, failed, "%s does not answer, although the server is ready. A NetworkPolicy can block the way from the API server, or to the server. %s", pod.GetName(), log)
+		c.addf(name, failed, "%s does not answer, although the server is ready. A NetworkPolicy can block the way from the API server, or to the server. %s",
+			pod.GetName(), log)
 	default:
 		c.addf(name, failed, "%s: %v. %s", pod.GetName(), err, log)
 	}

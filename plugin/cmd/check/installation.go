@@ -45,7 +45,8 @@ func (c *checker) installation(ctx context.Context, hasNamespace bool) error {
 	c.storageClass(ctx, "")
 	c.otherOperators(ctx)
 	if apierrors.IsNotFound(listing) {
-		c.addf("Crossplane", failed, "it is not installed. To install it: helm install crossplane %s -n %s --create-namespace --wait --set replicas=2 --set 'args={--circuit-breaker-burst=500}'",
+		c.addf("Crossplane", failed,
+			"it is not installed. To install it: helm install crossplane %s -n %s --create-namespace --wait --set replicas=2 --set 'args={--circuit-breaker-burst=500}'",
 			crossplaneChart, c.namespace)
 	} else {
 		c.crossplane(ctx, hasNamespace)
@@ -55,7 +56,8 @@ func (c *checker) installation(ctx context.Context, hasNamespace bool) error {
 	case apierrors.IsForbidden(listing):
 		c.addf("Function", skipped, "%v", listing)
 	case len(functions) == 0:
-		c.addf("Function", failed, "function-chroma is not installed. Push its packages to a registry, as docs/start/install.md says. To install them: %s", installCommand)
+		c.addf("Function", failed, "function-chroma is not installed. Push its packages to a registry, as docs/start/install.md says. To install them: %s",
+			installCommand)
 		return nil
 	}
 	for _, function := range functions {
@@ -85,13 +87,15 @@ func (c *checker) crossplane(ctx context.Context, hasNamespace bool) {
 	}
 	deployment := &appsv1.Deployment{}
 	if len(found) == 0 || reconcile.Decode(found[0], deployment) != nil {
-		c.addf(name, warning, "its kinds exist, but no Deployment has the label app=crossplane. Check that Crossplane %s or newer runs: kubectl get deployments -A", oldestCrossplane)
+		c.addf(name, warning, "its kinds exist, but no Deployment has the label app=crossplane. Check that Crossplane %s or newer runs: kubectl get deployments -A",
+			oldestCrossplane)
 		return
 	}
 	c.namespace = deployment.Namespace
 	switch current := versionOf(deployment); {
 	case current != nil && current.LessThan(version.MustParseGeneric(oldestCrossplane)):
-		c.addf(name, failed, "%s is too old. Upgrade it to %s or newer, one minor version at a time. To find its release: helm list -n %s", current, oldestCrossplane, c.namespace)
+		c.addf(name, failed, "%s is too old. Upgrade it to %s or newer, one minor version at a time. To find its release: helm list -n %s",
+			current, oldestCrossplane, c.namespace)
 	case deployment.Status.AvailableReplicas == 0:
 		c.addf(name, failed, "it does not run. To see why: kubectl describe pods -n %s -l app=crossplane", c.namespace)
 	case current == nil:
@@ -133,7 +137,8 @@ func (c *checker) otherOperators(ctx context.Context) {
 		if strings.HasSuffix(definition, chroma.Group) {
 			result, page = failed, "start/moving.md"
 		}
-		c.addf(name, result, "another operator has installed the CRD %s. Deleting it deletes its objects, so follow docs/%s. To list them: kubectl get %[1]s -A", definition, page)
+		c.addf(name, result, "another operator has installed the CRD %s. Deleting it deletes its objects, so follow docs/%s. To list them: kubectl get %[1]s -A",
+			definition, page)
 	}
 	if len(c.results) == before {
 		c.addf(name, passed, "none defines the kind Chroma or ValdOperatorRelease")

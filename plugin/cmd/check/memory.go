@@ -56,7 +56,8 @@ func (c *checker) memory(ctx context.Context, crossplane *appsv1.Deployment) {
 	switch {
 	case need > limit.Value()/4*3: // The rest is for garbage, and for the lists at its start.
 		enough := resource.NewQuantity((2*need+gibibyte-1)/gibibyte*gibibyte, resource.BinarySI)
-		c.addf(name, warning, "%s. If it runs out of memory, no server gets a new Pod. In Crossplane's chart, set resourcesCrossplane.limits.memory=%s", estimate, enough)
+		c.addf(name, warning, "%s. If it runs out of memory, no server gets a new Pod. In Crossplane's chart, set resourcesCrossplane.limits.memory=%s",
+			estimate, enough)
 	case secretsErr != nil:
 		c.addf(name, skipped, "%s, plus the Secrets. Cannot count them: %v", estimate, secretsErr)
 	default:

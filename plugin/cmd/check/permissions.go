@@ -18,7 +18,8 @@ func (c *checker) permissions(ctx context.Context, distributed, hasBudgets bool)
 	composed := []string{"configmaps", "services", "pods", "cronjobs.batch", "networkpolicies.networking.k8s.io", "objects.kubernetes.m.crossplane.io"}
 	required := []string{"nodes", "persistentvolumeclaims", "resourcequotas", "limitranges", "storageclasses.storage.k8s.io", "priorityclasses.scheduling.k8s.io"}
 	if distributed {
-		composed = append(composed, "serviceaccounts", "deployments.apps", "statefulsets.apps", "jobs.batch", "roles.rbac.authorization.k8s.io", "rolebindings.rbac.authorization.k8s.io")
+		composed = append(composed, "serviceaccounts", "deployments.apps", "statefulsets.apps", "jobs.batch",
+			"roles.rbac.authorization.k8s.io", "rolebindings.rbac.authorization.k8s.io")
 		required = append(required, "secrets", "memberlists.chroma.cluster")
 	}
 	if hasBudgets && !distributed {
@@ -64,10 +65,13 @@ func (c *checker) permissions(ctx context.Context, distributed, hasBudgets bool)
 	}
 	// An account that does not exist lacks every permission.
 	if account, err := c.client.Find(ctx, corev1.SchemeGroupVersion.WithKind("ServiceAccount"), c.namespace, c.account); err == nil && account == nil {
-		c.addf(name, warning, "unknown: namespace %s has no ServiceAccount %s. Name the ones of Crossplane with --crossplane-namespace and --crossplane-account", c.namespace, c.account)
+		c.addf(name, warning, "unknown: namespace %s has no ServiceAccount %s. Name the ones of Crossplane with --crossplane-namespace and --crossplane-account",
+			c.namespace, c.account)
 		return
 	}
-	c.addf(name, failed, "%s cannot %s. To grant the permissions, install again, with the same flags as before: kubectl chroma install | kubectl apply --server-side -f -", c.user(), strings.Join(lacks, "; "))
+	c.addf(name, failed,
+		"%s cannot %s. To grant the permissions, install again, with the same flags as before: kubectl chroma install | kubectl apply --server-side -f -",
+		c.user(), strings.Join(lacks, "; "))
 }
 
 // user name of Crossplane's ServiceAccount.

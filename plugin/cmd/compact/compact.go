@@ -116,7 +116,8 @@ func newRequest(v *live.View) string {
 func (o *options) join(v *live.View) (change.Action, error) {
 	request := requestOf(v)
 	if o.removeFolders && v.Object.GetAnnotations()[chroma.AnnotationCompactRemoveFolders] != request {
-		return change.Action{}, exit.Errorf(exit.Refused, "the request %s has not ended, and removes no folders. Nothing was changed. To wait for it: kubectl chroma compact %s",
+		return change.Action{}, exit.Errorf(exit.Refused,
+			"the request %s has not ended, and removes no folders. Nothing was changed. To wait for it: kubectl chroma compact %s",
 			request, change.Arguments(v.Object))
 	}
 	action := o.await(v, request)
@@ -127,7 +128,8 @@ func (o *options) join(v *live.View) (change.Action, error) {
 
 func (o *options) readVolume(ctx context.Context, v *live.View) (err error) {
 	if !live.HasAgent(v.Pod) {
-		return exit.Errorf(exit.Unhealthy, "%s has no agent, which compacts the volume. To see why: kubectl chroma explain %s", change.Name(v.Pod), change.Arguments(v.Object))
+		return exit.Errorf(exit.Unhealthy, "%s has no agent, which compacts the volume. To see why: kubectl chroma explain %s",
+			change.Name(v.Pod), change.Arguments(v.Object))
 	}
 	if o.volume != nil {
 		return nil

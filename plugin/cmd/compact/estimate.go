@@ -41,7 +41,8 @@ func whyNotCompact(v *live.View, volume report.Volume) error {
 		if estimate.Needs <= volume.Free { // The copy of the database cannot use the free pages of the old one.
 			return nil
 		}
-		return refuse(fmt.Sprintf("It needs %s of free space, and the volume has %s.\n%s", words.Size(estimate.Needs), words.Size(volume.Free), enlarge(v, volume, estimate.Needs)))
+		return refuse(fmt.Sprintf("It needs %s of free space, and the volume has %s.\n%s",
+			words.Size(estimate.Needs), words.Size(volume.Free), enlarge(v, volume, estimate.Needs)))
 	}
 	product, number := volume.Product, volume.Version
 	if product == "" {
@@ -82,7 +83,8 @@ func explainCompact(v *live.View, volume report.Volume, removeFolders bool) stri
 	var downtime time.Duration
 	if estimate := volume.Compact; estimate != nil {
 		downtime = change.RestartTime + time.Duration(volume.VectorSize/compactIndexed+estimate.Database/compactCopied)*time.Second
-		lines[0], folders = fmt.Sprintf("This frees about %s. The server is down for about %s.", words.Size(estimate.Frees), duration.HumanDuration(downtime)), estimate.Folders
+		lines[0], folders = fmt.Sprintf("This frees about %s. The server is down for about %s.",
+			words.Size(estimate.Frees), duration.HumanDuration(downtime)), estimate.Folders
 	}
 	history := "The history ends"
 	if since := volume.HistorySince; !since.IsZero() {
@@ -99,7 +101,8 @@ func explainCompact(v *live.View, volume report.Volume, removeFolders bool) stri
 		lines = append(lines, "All folders *.damaged and lost-* are removed. They can have the only copy of vectors that a damaged index has lost. "+
 			"The agent lists them only for a user who can read a token for the whole server.")
 	case volume.OnlyTotals:
-		lines = append(lines, "Folders *.damaged and lost-* can have deleted vectors, and stay. The agent lists them only for a user who can read a token for the whole server.")
+		lines = append(lines,
+			"Folders *.damaged and lost-* can have deleted vectors, and stay. The agent lists them only for a user who can read a token for the whole server.")
 	case len(folders) == 0:
 	case removeFolders:
 		lines = append(lines, "These folders are removed. They can have the only copy of vectors that a damaged index has lost:")

@@ -35,9 +35,11 @@ func (s *side) fitsJob(f factory.Factory) error {
 		return exit.Errorf(exit.Usage, "the Job runs in namespace %s, and cannot read the Secrets of the %s %s. Run it with -n %s, or give the %[2]s as the URL "+
 			"in its status.endpoint, with --%[5]s if it needs a token", namespace, s.role, s, s.namespace, s.flag(flagTokenSecret))
 	case s.token.file != "" || s.authority.file != "":
-		return exit.Errorf(exit.Usage, "the Job cannot read your files. Create a Secret in namespace %s, and use --%s or --%s", namespace, s.flag(flagTokenSecret), s.flag(flagCASecret))
+		return exit.Errorf(exit.Usage, "the Job cannot read your files. Create a Secret in namespace %s, and use --%s or --%s",
+			namespace, s.flag(flagTokenSecret), s.flag(flagCASecret))
 	case s.token.secret == "" && f.Getenv(s.variable()) != "":
-		return exit.Errorf(exit.Usage, "the Job does not get the variable %s. Unset it, or create a Secret in namespace %s and use --%s", s.variable(), namespace, s.flag(flagTokenSecret))
+		return exit.Errorf(exit.Usage, "the Job does not get the variable %s. Unset it, or create a Secret in namespace %s and use --%s",
+			s.variable(), namespace, s.flag(flagTokenSecret))
 	case s.url != nil && s.isLoopback():
 		return exit.Errorf(exit.Usage, "the %s %s would be the Job itself. Use an address that Pods can reach, or omit --job", s.role, s)
 	}

@@ -7,7 +7,9 @@ import (
 
 // The address of a side is printed, and becomes an argument of a Job. So it must never have a place for a secret.
 func FuzzAddress(f *testing.F) {
-	for _, seed := range []string{"demo", "apps/demo", "http://a:8000/b", "https://u:p@a", "http://a?t=1", "http://a#t", "http://u:p%40a", "HTTP://[::1]", "a://", "/"} {
+	for _, seed := range []string{
+		"demo", "apps/demo", "http://a:8000/b", "https://u:p@a", "http://a?t=1", "http://a#t", "http://u:p%40a", "HTTP://[::1]", "a://", "/",
+	} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, argument string) {

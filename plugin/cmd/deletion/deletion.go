@@ -76,8 +76,9 @@ func (o *options) release(argument string) error {
 	if err != nil {
 		return err
 	}
-	return exit.Errorf(exit.Usage, "this command deletes only Chromas. To delete the ValdOperatorRelease and its ValdReleases: kubectl delete valdoperatorrelease -n %[1]s %[2]s\n"+
-		"To keep the ValdReleases: kubectl delete valdoperatorrelease -n %[1]s %[2]s --cascade=orphan", namespace, of.Name)
+	return exit.Errorf(exit.Usage,
+		"this command deletes only Chromas. To delete the ValdOperatorRelease and its ValdReleases: kubectl delete valdoperatorrelease -n %[1]s %[2]s\n"+
+			"To keep the ValdReleases: kubectl delete valdoperatorrelease -n %[1]s %[2]s --cascade=orphan", namespace, of.Name)
 }
 
 func (o *options) decide(_ context.Context, v *live.View) (change.Action, error) {

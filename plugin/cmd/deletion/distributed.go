@@ -25,7 +25,8 @@ func (o *options) distributed(ctx context.Context, v *live.View) error {
 		return err
 	}
 	if listErr != nil && !cluster.NoKind(listErr) {
-		fmt.Fprintf(o.Streams.ErrOut, "Warning: the MemberLists stay, because the Objects that hold them cannot be listed. To see the lists: kubectl get memberlists.%s -n %s\n",
+		fmt.Fprintf(o.Streams.ErrOut,
+			"Warning: the MemberLists stay, because the Objects that hold them cannot be listed. To see the lists: kubectl get memberlists.%s -n %s\n",
 			memberListKind().Group, v.Namespace())
 	}
 	lists := memberLists(v, holders, true)

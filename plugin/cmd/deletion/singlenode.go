@@ -79,7 +79,8 @@ func restore(err error, v *live.View, before, policy chroma.PVCDeletionPolicy) e
 	if before == policy {
 		return err
 	}
-	return fmt.Errorf("%w\nspec.pvcDeletionPolicy may have changed to %s. To restore the old policy: kubectl patch chroma.%s -n %s %s --type merge -p '{\"spec\":{\"pvcDeletionPolicy\":\"%s\"}}'",
+	return fmt.Errorf("%w\nspec.pvcDeletionPolicy may have changed to %s. "+
+		"To restore the old policy: kubectl patch chroma.%s -n %s %s --type merge -p '{\"spec\":{\"pvcDeletionPolicy\":\"%s\"}}'",
 		err, policy, chroma.Group, v.Namespace(), v.Name(), before)
 }
 

@@ -117,7 +117,8 @@ func find(ctx context.Context, f factory.Factory, argument string) ([]explanatio
 		return topic, unknown
 	}
 	if errors.Is(err, factory.ErrNoKubeconfig) {
-		return nil, fmt.Errorf("%w\n%q is no reason, condition or alert, so it counts as the name of an object. For a symptom, read %s", err, argument, troubleshooting)
+		return nil, fmt.Errorf("%w\n%q is no reason, condition or alert, so it counts as the name of an object. For a symptom, read %s",
+			err, argument, troubleshooting)
 	}
 	return nil, err
 }
@@ -195,7 +196,8 @@ func conditionsOf(view *live.View) ([]explanation, error) {
 		out = grouped(out, one)
 	}
 	if len(out) == 0 {
-		return nil, exit.Errorf(exit.Error, "%s %s has no conditions of the function yet. To see what Crossplane says: kubectl describe %[3]s %[2]s -n %[4]s", view.Object.GetKind(), view.Name(), strings.ToLower(view.Object.GetKind()), view.Namespace())
+		return nil, exit.Errorf(exit.Error, "%s %s has no conditions of the function yet. To see what Crossplane says: kubectl describe %[3]s %[2]s -n %[4]s",
+			view.Object.GetKind(), view.Name(), strings.ToLower(view.Object.GetKind()), view.Namespace())
 	}
 	return out, nil
 }

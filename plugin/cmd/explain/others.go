@@ -24,7 +24,8 @@ func ofCrossplane() []finding.Entry {
 	const refused = "Crossplane cannot reconcile the object: the function has failed, or the API server has refused a write."
 	why := do("To see the error", "kubectl chroma status NAME -n NAMESPACE --verbose")
 	return []finding.Entry{
-		entry("WatchCircuitOpen", "The object and its composed resources have changed often, so Crossplane reacts more slowly for some minutes. Running servers continue.",
+		entry("WatchCircuitOpen",
+			"The object and its composed resources have changed often, so Crossplane reacts more slowly for some minutes. Running servers continue.",
 			finding.Fix{Purpose: "Wait. If it happens often, start Crossplane with the argument --circuit-breaker-burst=500."}),
 		entry("WatchCircuitClosed", "Crossplane reacts to changes at once."),
 		entry("ReconcileSuccess", "Crossplane has written all composed resources."),
@@ -62,7 +63,8 @@ func alerts() []finding.Entry {
 	return []finding.Entry{
 		entry("ChromaDown", "The server has not been ready for 5 minutes.", cause),
 		entry("ChromaNodeLost", "A Node with a Pod of a Chroma or a Vald does not respond.", cause),
-		entry("ChromaGatewayFailedRequests", "The gateway has given up requests: the server was away for too long, the gateway was full, or the server crashed during a write.",
+		entry("ChromaGatewayFailedRequests",
+			"The gateway has given up requests: the server was away for too long, the gateway was full, or the server crashed during a write.",
 			do("To see why the server was away", "kubectl chroma status NAME -n NAMESPACE --verbose"),
 			do("To raise spec.gateway.holdTimeout or spec.gateway.replicas", "kubectl edit chroma NAME -n NAMESPACE")),
 		entry("ChromaDataDamaged", "The agent has found damaged or missing data.", cause),
@@ -75,7 +77,8 @@ func alerts() []finding.Entry {
 			"When a tenth of the volume is left, or at most 4 GiB, the server refuses additions.",
 			do("To raise spec.storage.size or spec.storage.maxSize", "kubectl edit chroma NAME -n NAMESPACE"),
 			do("To free space, which ends the history", "kubectl chroma compact NAME -n NAMESPACE")),
-		entry("ChromaMemoryLimitTooLow", "All indexes together need more than 80 % of the memory limit. The server loads an index at its first query, which can then kill it.",
+		entry("ChromaMemoryLimitTooLow",
+			"All indexes together need more than 80 % of the memory limit. The server loads an index at its first query, which can then kill it.",
 			do("To raise spec.resources.limits.memory or spec.maxMemory", "kubectl edit chroma NAME -n NAMESPACE")),
 		entry("ChromaBackupOverdue", overdue, cause, do("To start a backup after that", "kubectl chroma backup create NAME -n NAMESPACE --wait")),
 		entry("ChromaContinuousBackupDelayed",

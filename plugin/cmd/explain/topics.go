@@ -47,7 +47,10 @@ func explainCode(code string) []explanation {
 		"400": {"The request is not valid. The message of the answer names the field and the fix.", "#clients-get-400"},
 		"401": {"The token is missing or wrong.", "#clients-get-401"},
 		"403": {"The token is read-only, or it is for another tenant or database.", "#clients-get-403"},
-		"500": {"The server has failed to carry out the request, for example because its volume is full, or because a search overlapped with a deletion.", "#clients-get-500"},
+		"500": {
+			"The server has failed to carry out the request, for example because its volume is full, or because a search overlapped with a deletion.",
+			"#clients-get-500",
+		},
 		"502": {"The server did not answer. If the request was a write, check whether it took effect.", "#clients-get-503-or-502"},
 		"503": {
 			"The request has changed nothing. The server was away for too long, it hibernates, or its volume has lost the database. " +

@@ -52,13 +52,14 @@ writes, this takes minutes. Deleted collections are not counted. With spec.acces
 	}
 	flags.Func("since", "the first `time`, like 2026-12-18T09:00:00Z, or 2h for two hours ago; default: the start of the history", moment(&o.query.Since))
 	flags.Func("until", "the last `time`, in the same way; default: now", moment(&o.query.Until))
-	flags.Func("interval", fmt.Sprintf("the `duration` of a row, like 1s or 1h; default: the shortest that gives at most %d rows", mostRows), func(text string) (err error) {
-		o.query.Interval, err = time.ParseDuration(text)
-		if err != nil || !route.IsInterval(o.query.Interval) {
-			return errors.New("must be " + route.IntervalRule)
-		}
-		return nil
-	})
+	flags.Func("interval", fmt.Sprintf("the `duration` of a row, like 1s or 1h; default: the shortest that gives at most %d rows", mostRows),
+		func(text string) (err error) {
+			o.query.Interval, err = time.ParseDuration(text)
+			if err != nil || !route.IsInterval(o.query.Interval) {
+				return errors.New("must be " + route.IntervalRule)
+			}
+			return nil
+		})
 	flags.StringVar(&o.query.Collection, "collection", "", "only the collections with this name")
 	factory.OutputFlag(flags, &o.output)
 	return command
@@ -133,7 +134,8 @@ func (o *options) withinHistory(v *live.View) (route.Query, error) {
 	case start.IsZero() && v.Volume.NotCompacted != "":
 		return query, exit.Errorf(exit.Unhealthy, "%s has no history. %s", change.Name(v.Object), terminal.Escape(v.Volume.NotCompacted))
 	case !query.Until.IsZero() && query.Until.Before(start):
-		return query, exit.Errorf(exit.Usage, "--until %s is before the history, which begins at %s. To see which times the backups cover: kubectl chroma backup list %s",
+		return query, exit.Errorf(exit.Usage,
+			"--until %s is before the history, which begins at %s. To see which times the backups cover: kubectl chroma backup list %s",
 			live.Timestamp(query.Until), live.Timestamp(start), change.Arguments(v.Object))
 	case query.Since.Before(start):
 		query.Since = start
@@ -184,7 +186,8 @@ func (a agent) count(ctx context.Context, query route.Query) ([]report.Activity,
 	case ctx.Err() != nil:
 		return nil, exit.Errorf(exit.Error, "interrupted")
 	case refusal.Code == http.StatusNotFound:
-		return nil, exit.Errorf(exit.Unhealthy, "the agent of %s is too old to keep a history. The next Pod gets the agent of the installed function: kubectl chroma restart %s",
+		return nil, exit.Errorf(exit.Unhealthy,
+			"the agent of %s is too old to keep a history. The next Pod gets the agent of the installed function: kubectl chroma restart %s",
 			change.Name(v.Pod), change.Arguments(v.Object))
 	case refusal.Code == http.StatusUnauthorized:
 		return nil, fmt.Errorf("the agent of %s refuses the token from Secret %s. If the Secret has just changed, try again in a minute",

@@ -78,7 +78,9 @@ func (r result) nextSteps(v *live.View) (steps []v1.NextStep) {
 		steps = append(steps, v1.NextStep{Why: event + "If that was a mistake, check in the table whether it began earlier. " +
 			"To restore the data from just before these writes as a new Chroma", Command: command})
 	} else {
-		steps = append(steps, v1.NextStep{Why: event + "The history lacks the second before. To look for an earlier backup", Command: "kubectl chroma backup list " + change.Arguments(v.Object)})
+		steps = append(steps, v1.NextStep{
+			Why: event + "The history lacks the second before. To look for an earlier backup", Command: "kubectl chroma backup list " + change.Arguments(v.Object),
+		})
 	}
 	if peak.Last.After(peak.First) {
 		command := fmt.Sprintf("kubectl chroma history %s --since %s --until %s", change.Arguments(v.Object), live.Timestamp(peak.First), live.Timestamp(peak.Last))

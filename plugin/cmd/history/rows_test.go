@@ -25,7 +25,9 @@ func TestReadableRowsKeepAllWrites(t *testing.T) {
 		rows := make([]report.Activity, random.IntN(300))
 		for i := range rows {
 			at := time.Unix(1_800_000_000+random.Int64N(1<<(seed%20+1)), 0).UTC()
-			rows[i] = report.Activity{Tenant: "abc"[random.IntN(3):], Collection: "books", Begin: at, First: at, Last: at, Added: random.Int64N(9), Changed: 1, Deleted: random.Int64N(2)}
+			rows[i] = report.Activity{
+				Tenant: "abc"[random.IntN(3):], Collection: "books", Begin: at, First: at, Last: at, Added: random.Int64N(9), Changed: 1, Deleted: random.Int64N(2),
+			}
 		}
 		got, interval := readable(joined(inOrder(rows), time.Second), time.Second)
 		if diff := cmp.Diff(totals(rows), totals(got)); diff != "" || len(got) > mostRows {

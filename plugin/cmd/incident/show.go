@@ -138,8 +138,10 @@ func show(f factory.Factory, name string, incident v1.Incident) error {
 		incident.LastReady = "" // The image of the incident got ready too.
 	}
 	_, err := fmt.Fprintf(f.Streams.Out, "%s  %s\n%s%s", palette.Strong(name), palette.Bad("incident "+incident.Code), palette.Fields(
-		"Since", incident.Since, "Recorded", strings.TrimSpace(incident.Product+" "+incident.Known), "On volume", strings.Join(volume, ", "), "Last ready", incident.LastReady,
-		"Pod runs", incident.Running, "Changed by", changed, "Image ID", incident.ImageID, "Started", incident.Started, "Restarts", strconv.FormatInt(incident.Restarts, 10),
+		"Since", incident.Since, "Recorded", strings.TrimSpace(incident.Product+" "+incident.Known),
+		"On volume", strings.Join(volume, ", "), "Last ready", incident.LastReady,
+		"Pod runs", incident.Running, "Changed by", changed, "Image ID", incident.ImageID, "Started",
+		incident.Started, "Restarts", strconv.FormatInt(incident.Restarts, 10),
 		"Notes", strings.Join(incident.Notes, "\n"),
 	), palette.Steps(incident.NextSteps, terminal.DefaultWidth))
 	return err

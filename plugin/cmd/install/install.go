@@ -77,7 +77,8 @@ settings, so repeat --registry and the other flags.`,
 	flags.BoolVar(&o.with.OpenShiftProvider, "openshift-provider", false, "replace the runtime settings of provider-kubernetes with those for OpenShift")
 	flags.StringSliceVar(&o.with.PullSecrets, "pull-secret", nil, "the `name` of a Secret in Crossplane's namespace")
 	flags.StringVar(&o.with.Registry, "registry", cluster.DefaultRegistry, "the registry of the packages")
-	flags.BoolVar(&o.with.SkipProvider, "skip-provider", false, "do not install provider-kubernetes: the cluster has it from another registry, or in a newer version")
+	flags.BoolVar(&o.with.SkipProvider, "skip-provider", false,
+		"do not install provider-kubernetes: the cluster has it from another registry, or in a newer version")
 	flags.DurationVar(&o.Timeout, "timeout", 10*time.Minute, "how long --apply waits; 0 means no limit")
 	flags.StringVar(&o.with.Version, "version", "", "the version of the packages, like v0.1.0; without it no package is installed")
 	flags.BoolVar(&o.wait, "wait", true, "with --apply and --version, wait until the packages are healthy")

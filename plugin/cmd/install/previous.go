@@ -41,7 +41,8 @@ func (o *options) checkPrevious(ctx context.Context) error {
 		}
 	}
 	if len(installed) > 0 {
-		return exit.Errorf(exit.Refused, "the installation has settings for %s, so nothing was changed. Repeat its --input or --openshift. To remove the settings, give --input an empty file",
+		return exit.Errorf(exit.Refused,
+			"the installation has settings for %s, so nothing was changed. Repeat its --input or --openshift. To remove the settings, give --input an empty file",
 			strings.Join(slices.Sorted(maps.Keys(installed)), ", "))
 	}
 	return err
@@ -64,7 +65,8 @@ func (o *options) checkPackages(ctx context.Context) error {
 		case !claims && o.with.Claims:
 			return exit.Errorf(exit.Refused, "Configuration %s is installed without claims, so nothing was changed. Omit --claims", name)
 		case o.with.PullSecrets == nil && hasOurPullSecrets(installed):
-			return exit.Errorf(exit.Refused, "Configuration %s has pull secrets, so nothing was changed. Repeat its --pull-secret. To remove them, add --pull-secret=", name)
+			return exit.Errorf(exit.Refused,
+				"Configuration %s has pull secrets, so nothing was changed. Repeat its --pull-secret. To remove them, add --pull-secret=", name)
 		}
 	}
 	return nil

@@ -64,7 +64,8 @@ func (o *options) repair(ctx context.Context, v *live.View) (change.Action, erro
 		return change.Action{}, err
 	}
 	if !live.HasAgent(v.Pod) {
-		return change.Action{}, exit.Errorf(exit.Unhealthy, "%s has no agent, which checks the volume. To see why: kubectl chroma explain %s", change.Name(v.Pod), change.Arguments(v.Object))
+		return change.Action{}, exit.Errorf(exit.Unhealthy, "%s has no agent, which checks the volume. To see why: kubectl chroma explain %s",
+			change.Name(v.Pod), change.Arguments(v.Object))
 	}
 	if o.downtime == "" { // The explanation stays the same while clients write.
 		o.downtime, err = o.askDowntime(ctx, v)
@@ -160,7 +161,9 @@ func explain(volume report.Volume) string {
 		return text
 	}
 	state := volume.Prepared.State
-	if slices.Contains([]chroma.VolumeState{chroma.VolumeIndexDamaged, chroma.VolumeIndexNotBuilt, chroma.VolumeLogIncomplete, chroma.VolumeDatabaseDamaged}, state) {
+	if slices.Contains([]chroma.VolumeState{
+		chroma.VolumeIndexDamaged, chroma.VolumeIndexNotBuilt, chroma.VolumeLogIncomplete, chroma.VolumeDatabaseDamaged,
+	}, state) {
 		text += fmt.Sprintf(" The last check found %[1]s, and a repair alone does not fix this. To see what to do: kubectl chroma explain %[1]s", state)
 	}
 	return text

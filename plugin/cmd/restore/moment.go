@@ -18,13 +18,15 @@ func parseMoment(text string, now time.Time) (time.Time, error) {
 	ago, noDuration := time.ParseDuration(text)
 	switch {
 	case err != nil && noDuration != nil:
-		return at, exit.Errorf(exit.Usage, "--at must be a time with its zone, like 2026-12-18T09:41:07Z or 2026-12-18T10:41:07+01:00, or a duration like 10m, not %q", text)
+		return at, exit.Errorf(exit.Usage,
+			"--at must be a time with its zone, like 2026-12-18T09:41:07Z or 2026-12-18T10:41:07+01:00, or a duration like 10m, not %q", text)
 	case ago < 0:
 		return at, exit.Errorf(exit.Usage, "--at %s is negative: a duration says how long ago, like 10m", text)
 	case noDuration == nil:
 		at = now.Add(-ago).Truncate(time.Second)
 	case at.Nanosecond() != 0: // The rest of this second can have the mistake.
-		return at, exit.Errorf(exit.Usage, "--at %s has a fraction, but the log has only whole seconds. The last second that ended before it is %s", text, coverage.Text(at.Add(-time.Second)))
+		return at, exit.Errorf(exit.Usage, "--at %s has a fraction, but the log has only whole seconds. The last second that ended before it is %s",
+			text, coverage.Text(at.Add(-time.Second)))
 	}
 	switch {
 	case at.After(now):

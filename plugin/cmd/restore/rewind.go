@@ -49,7 +49,8 @@ func (r *rewind) action() change.Action {
 		},
 	}
 	if !r.Follow && !r.Dry() {
-		action.Notes = []string{fmt.Sprintf("deleted collections come back only if the backup has their history. To see whether any are missing afterwards: kubectl logs -n %s %s -c %s",
+		action.Notes = []string{fmt.Sprintf("deleted collections come back only if the backup has their history. "+
+			"To see whether any are missing afterwards: kubectl logs -n %s %s -c %s",
 			r.object.GetNamespace(), chroma.PodName(r.object.GetName()), objects.Restore)}
 	}
 	return action

@@ -57,32 +57,62 @@ func saysBesideSidecar(code int64, message string) func(*fixture.Server) {
 	}
 }
 
-const result = `{"snapshot":"1a2b3c4d5e6f","time":"2026-01-01T01:00:05Z","size":120000000,"image":"docker.io/chromadb/chroma:1.5.9","collections":3,"records":5000}`
+const result = `{"snapshot":"1a2b3c4d5e6f","time":"2026-01-01T01:00:05Z","size":120000000,` +
+	`"image":"docker.io/chromadb/chroma:1.5.9","collections":3,"records":5000}`
 
 const (
-	incompleteResult = `{"snapshot":"5e6f7a8b9c0d","time":"2026-01-01T02:00:05Z","size":120000000,"image":"docker.io/chromadb/chroma:1.5.9","collections":3,"records":5000,"incomplete":["books","notes"]}`
-	damagedResult    = `{"snapshot":"1a2b3c4d5e6f","time":"2026-01-01T01:00:05Z","size":120000000,"repositoryDamage":"restic check: repository contains errors"}`
+	incompleteResult = `{"snapshot":"5e6f7a8b9c0d","time":"2026-01-01T02:00:05Z","size":120000000,` +
+		`"image":"docker.io/chromadb/chroma:1.5.9","collections":3,"records":5000,"incomplete":["books","notes"]}`
+	damagedResult = `{"snapshot":"1a2b3c4d5e6f","time":"2026-01-01T01:00:05Z","size":120000000,"repositoryDamage":"restic check: repository contains errors"}`
 )
 
 func TestBackup(t *testing.T) {
 	create := func(more ...string) []string { return append([]string{"backup", "create", "demo"}, more...) }
 	upgrade := []string{"upgrade", "apply", "demo", "--image", "1.5.10", "--check-registry=false", "--backup", "--yes"}
 	cases := map[string]fixture.Change{
-		"Create":                   {Reason: "The CronJob has all that a backup needs.", State: "backup", Args: create(), Writes: 1},
-		"Client":                   {Reason: "A client-side dry run writes nothing.", State: "backup", Args: create("--wait", "--dry-run", "client"), Want: "would be created"},
-		"Server":                   {Reason: "The API server checks a server-side dry run.", State: "backup", Args: create("--wait", "--dry-run", "server")},
-		"Waits":                    {Reason: "The Pod reports the result.", State: "backup", Args: create("--wait"), Before: says(result), Fault: backupJobOf("Complete"), Want: "The backup 1a2b3c4d has 5,000 records", Writes: 1},
-		"Sidecar":                  {Reason: "The Job does not end.", State: "backup", Args: create("--wait"), Before: saysBesideSidecar(0, result), Fault: backupJobOf("Running"), Want: "The backup 1a2b3c4d has 5,000 records", Writes: 1},
-		"FailsBesideSidecar":       {Reason: "No other attempt follows.", State: "backup", Args: create("--wait"), Before: saysBesideSidecar(1, "wrong password"), Fault: backupJobOf("Running"), Code: exit.Unhealthy, Want: "wrong password", Writes: 1},
-		"Fails":                    {Reason: "The Pod says why.", State: "backup", Args: create("--wait"), Before: says("wrong password"), Fault: backupJobOf("Failed"), Code: exit.Unhealthy, Want: "wrong password", Writes: 1},
-		"Incomplete":               {Reason: "The Job fails, but has saved the other collections.", State: "backup", Args: create("--wait"), Before: says(incompleteResult), Fault: backupJobOf("Failed"), Code: exit.Unhealthy, Want: "lacks vectors of books, notes", Writes: 1},
-		"Damaged":                  {Reason: "The new backup is good.", State: "backup", Args: create("--wait"), Before: says(damagedResult), Fault: backupJobOf("Complete"), Want: "Older backups may not restore", Writes: 1},
-		"NoUpgradeAfterIncomplete": {Reason: "Without a complete backup, the image stays.", State: "backup", Args: upgrade, Before: says(incompleteResult), Fault: backupJobOf("Failed"), Code: exit.Unhealthy, Want: "the image was not changed", Writes: 1},
-		"NoSpec":                   {Reason: "Without spec.backup there is no repository.", State: "ready", Args: create(), Code: exit.Refused, Want: "spec.backup"},
-		"Hibernated":               {Reason: "The backup would wait for the server, and fail.", State: "hibernated", Args: create(), Code: exit.Refused, Want: "kubectl chroma wake"},
-		"Distributed":              {Reason: "It needs a repository too.", State: "distributed-ready", Args: create(), Code: exit.Refused, Want: "spec.backup"},
-		"Upgrade":                  {Reason: "The image changes after the backup.", State: "backup", Args: upgrade, Before: says(result), Fault: backupJobOf("Complete"), Writes: 2},
-		"NoUpgrade":                {Reason: "Without a backup, the image stays.", State: "backup", Args: upgrade, Before: says("wrong password"), Fault: backupJobOf("Failed"), Code: exit.Unhealthy, Want: "the image was not changed", Writes: 1},
+		"Create": {Reason: "The CronJob has all that a backup needs.", State: "backup", Args: create(), Writes: 1},
+		"Client": {Reason: "A client-side dry run writes nothing.", State: "backup", Args: create("--wait", "--dry-run", "client"), Want: "would be created"},
+		"Server": {Reason: "The API server checks a server-side dry run.", State: "backup", Args: create("--wait", "--dry-run", "server")},
+		"Waits": {
+			Reason: "The Pod reports the result.",
+			State:  "backup", Args: create("--wait"), Before: says(result), Fault: backupJobOf("Complete"), Want: "The backup 1a2b3c4d has 5,000 records", Writes: 1,
+		},
+		"Sidecar": {
+			Reason: "The Job does not end.", State: "backup", Args: create("--wait"), Before: saysBesideSidecar(0, result),
+			Fault: backupJobOf("Running"), Want: "The backup 1a2b3c4d has 5,000 records", Writes: 1,
+		},
+		"FailsBesideSidecar": {
+			Reason: "No other attempt follows.", State: "backup", Args: create("--wait"), Before: saysBesideSidecar(1, "wrong password"),
+			Fault: backupJobOf("Running"), Code: exit.Unhealthy, Want: "wrong password", Writes: 1,
+		},
+		"Fails": {
+			Reason: "The Pod says why.", State: "backup", Args: create("--wait"), Before: says("wrong password"),
+			Fault: backupJobOf("Failed"), Code: exit.Unhealthy, Want: "wrong password", Writes: 1,
+		},
+		"Incomplete": {
+			Reason: "The Job fails, but has saved the other collections.", State: "backup", Args: create("--wait"), Before: says(incompleteResult),
+			Fault: backupJobOf("Failed"), Code: exit.Unhealthy, Want: "lacks vectors of books, notes", Writes: 1,
+		},
+		"Damaged": {
+			Reason: "The new backup is good.",
+			State:  "backup", Args: create("--wait"), Before: says(damagedResult), Fault: backupJobOf("Complete"), Want: "Older backups may not restore", Writes: 1,
+		},
+		"NoUpgradeAfterIncomplete": {
+			Reason: "Without a complete backup, the image stays.", State: "backup", Args: upgrade, Before: says(incompleteResult),
+			Fault: backupJobOf("Failed"), Code: exit.Unhealthy, Want: "the image was not changed", Writes: 1,
+		},
+		"NoSpec": {Reason: "Without spec.backup there is no repository.", State: "ready", Args: create(), Code: exit.Refused, Want: "spec.backup"},
+		"Hibernated": {
+			Reason: "The backup would wait for the server, and fail.", State: "hibernated", Args: create(), Code: exit.Refused, Want: "kubectl chroma wake",
+		},
+		"Distributed": {Reason: "It needs a repository too.", State: "distributed-ready", Args: create(), Code: exit.Refused, Want: "spec.backup"},
+		"Upgrade": {
+			Reason: "The image changes after the backup.", State: "backup", Args: upgrade, Before: says(result), Fault: backupJobOf("Complete"), Writes: 2,
+		},
+		"NoUpgrade": {
+			Reason: "Without a backup, the image stays.", State: "backup", Args: upgrade, Before: says("wrong password"),
+			Fault: backupJobOf("Failed"), Code: exit.Unhealthy, Want: "the image was not changed", Writes: 1,
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, tc.Test)
@@ -92,28 +122,49 @@ func TestBackup(t *testing.T) {
 func TestRestore(t *testing.T) {
 	restore := func(more ...string) []string { return append([]string{"restore", "latest"}, more...) }
 	cases := map[string]fixture.Change{
-		"Copy": {Reason: "The new Chroma has the settings of the first, but no backups.", State: "backup", Args: restore("--of", "demo", "--name", "copy"), Writes: 1},
-		"Service": {Reason: "The copy must not get the requests of the original's clients.", State: "backup", Args: restore("--of", "demo", "--name", "copy"), Writes: 1, Before: func(s *fixture.Server) {
-			s.Edit("Chroma", "demo", func(u *unstructured.Unstructured) {
-				_ = unstructured.SetNestedStringMap(u.Object, map[string]string{"external-dns.alpha.kubernetes.io/hostname": "chroma.example.org"}, "spec", "service", "annotations")
-			})
-		}},
-		"Identity": {Reason: "The restore reaches the repository as the backups do.", State: "backup", Args: restore("--of", "demo", "--name", "copy"), Writes: 1, Before: func(s *fixture.Server) {
-			s.Edit("Chroma", "demo", func(u *unstructured.Unstructured) {
-				_ = unstructured.SetNestedField(u.Object, "backup", "spec", "backup", "serviceAccountName")
-				_ = unstructured.SetNestedField(u.Object, "true", "spec", "backup", "podMetadata", "labels", "azure.workload.identity/use")
-			})
-		}},
-		"Account": {Reason: "No Chroma is left to name it.", State: "ready", Args: restore("--of", "apps/demo", "--name", "copy", "--service-account", "backup"), Writes: 1},
-		"Lost":    {Reason: "The Chroma of the backup was in a namespace that is lost.", State: "ready", Args: restore("--of", "apps/demo", "--name", "copy", "--size", "20Gi"), Writes: 1},
+		"Copy": {
+			Reason: "The new Chroma has the settings of the first, but no backups.", State: "backup", Args: restore("--of", "demo", "--name", "copy"), Writes: 1,
+		},
+		"Service": {Reason: "The copy must not get the requests of the original's clients.",
+			State: "backup", Args: restore("--of", "demo", "--name", "copy"), Writes: 1, Before: func(s *fixture.Server) {
+				s.Edit("Chroma", "demo", func(u *unstructured.Unstructured) {
+					_ = unstructured.SetNestedStringMap(u.Object, map[string]string{"external-dns.alpha.kubernetes.io/hostname": "chroma.example.org"},
+						"spec", "service", "annotations")
+				})
+			}},
+		"Identity": {Reason: "The restore reaches the repository as the backups do.",
+			State: "backup", Args: restore("--of", "demo", "--name", "copy"), Writes: 1, Before: func(s *fixture.Server) {
+				s.Edit("Chroma", "demo", func(u *unstructured.Unstructured) {
+					_ = unstructured.SetNestedField(u.Object, "backup", "spec", "backup", "serviceAccountName")
+					_ = unstructured.SetNestedField(u.Object, "true", "spec", "backup", "podMetadata", "labels", "azure.workload.identity/use")
+				})
+			}},
+		"Account": {
+			Reason: "No Chroma is left to name it.", State: "ready", Args: restore("--of", "apps/demo", "--name", "copy", "--service-account", "backup"), Writes: 1,
+		},
+		"Lost": {
+			Reason: "The Chroma of the backup was in a namespace that is lost.",
+			State:  "ready", Args: restore("--of", "apps/demo", "--name", "copy", "--size", "20Gi"), Writes: 1,
+		},
 		"Version": {Reason: "A version alone keeps the repository.", State: "backup", Args: restore("--of", "demo", "--name", "copy", "--image", "1.4.1"), Writes: 1,
 			Before: setField("Chroma", "demo", "registry.example.com/chroma:1.5.9", "spec", "image")},
 		"OtherProduct": {Reason: "The product of the original is not that of another repository.", State: "backup", Writes: 1,
-			Args: restore("--of", "demo", "--name", "copy", "--image", "registry.example.com/chroma:1.4.1"), Before: setField("Chroma", "demo", "vecturadb", "spec", "product")},
-		"LostVersion": {Reason: "No Chroma is left to name a repository.", State: "ready", Args: restore("--of", "apps/demo", "--name", "copy", "--image", "1.4.1"), Writes: 1},
-		"EmptyImage":  {Reason: "An unset variable must not restore with the new image.", State: "backup", Args: restore("--of", "demo", "--name", "copy", "--image", ""), Code: exit.Usage, Want: "--image"},
-		"Exists":      {Reason: "A backup is never restored over data.", State: "backup", Args: restore("--name", "demo"), Code: exit.Refused, Want: "choose another name"},
-		"PVCExists":   {Reason: "The volume of a deleted Chroma has data too.", State: "retained", Args: restore("--name", "demo"), Code: exit.Refused, Want: "PersistentVolumeClaim demo-1 exists"},
+			Args:   restore("--of", "demo", "--name", "copy", "--image", "registry.example.com/chroma:1.4.1"),
+			Before: setField("Chroma", "demo", "vecturadb", "spec", "product")},
+		"LostVersion": {
+			Reason: "No Chroma is left to name a repository.", State: "ready", Args: restore("--of", "apps/demo", "--name", "copy", "--image", "1.4.1"), Writes: 1,
+		},
+		"EmptyImage": {
+			Reason: "An unset variable must not restore with the new image.",
+			State:  "backup", Args: restore("--of", "demo", "--name", "copy", "--image", ""), Code: exit.Usage, Want: "--image",
+		},
+		"Exists": {
+			Reason: "A backup is never restored over data.", State: "backup", Args: restore("--name", "demo"), Code: exit.Refused, Want: "choose another name",
+		},
+		"PVCExists": {
+			Reason: "The volume of a deleted Chroma has data too.",
+			State:  "retained", Args: restore("--name", "demo"), Code: exit.Refused, Want: "PersistentVolumeClaim demo-1 exists",
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, tc.Test)
@@ -194,12 +245,28 @@ func logged(text string) fixture.Fault {
 func TestSnapshots(t *testing.T) {
 	const docker = `{"snapshot":"9f8e7d6c5b4a","time":"2025-12-31T01:00:05Z","size":120000000}`
 	cases := map[string]fixture.Change{
-		"Several":     {Reason: "A user made the first one with restic.", State: "backup", Before: says("[]"), Fault: logged("[" + docker + "," + result + "]"), Want: "5,000 records", Writes: 1},
-		"Incomplete":  {Reason: "The list names the collections.", State: "backup", Before: says("[]"), Fault: logged("[" + incompleteResult + "]"), Want: "incomplete, lacks vectors of books, notes", Writes: 1},
-		"Times":       {Reason: "Newer backups say which times they cover.", State: "backup", Before: says("[]"), Fault: logged("[" + result + "," + covering("00:10:00", "00:30:00") + "]"), Want: "00:10:00Z to 2026-01-01T00:30:00Z", Writes: 1},
-		"JSON":        {Reason: "Programs get the whole ID.", State: "backup", Args: []string{"-o", "json"}, Before: says("[]"), Fault: logged("[" + covering("00:10:00", "00:30:00") + "]"), Want: `"coversTo": "2026-01-01T00:30:00Z"`, Writes: 1},
-		"None":        {Reason: "The first backup follows.", State: "backup", Before: says("[]"), Fault: logged("[]"), Want: "no backups", Writes: 1},
-		"Fails":       {Reason: "The Pod says why.", State: "backup", Before: says("wrong password"), Fault: backupJobOf("Failed"), Code: exit.Unhealthy, Want: "wrong password", Writes: 1},
+		"Several": {
+			Reason: "A user made the first one with restic.",
+			State:  "backup", Before: says("[]"), Fault: logged("[" + docker + "," + result + "]"), Want: "5,000 records", Writes: 1,
+		},
+		"Incomplete": {
+			Reason: "The list names the collections.",
+			State:  "backup", Before: says("[]"), Fault: logged("[" + incompleteResult + "]"), Want: "incomplete, lacks vectors of books, notes", Writes: 1,
+		},
+		"Times": {
+			Reason: "Newer backups say which times they cover.",
+			State:  "backup", Before: says("[]"), Fault: logged("[" + result + "," + covering("00:10:00", "00:30:00") + "]"),
+			Want: "00:10:00Z to 2026-01-01T00:30:00Z", Writes: 1,
+		},
+		"JSON": {
+			Reason: "Programs get the whole ID.", State: "backup", Args: []string{"-o", "json"}, Before: says("[]"),
+			Fault: logged("[" + covering("00:10:00", "00:30:00") + "]"), Want: `"coversTo": "2026-01-01T00:30:00Z"`, Writes: 1,
+		},
+		"None": {Reason: "The first backup follows.", State: "backup", Before: says("[]"), Fault: logged("[]"), Want: "no backups", Writes: 1},
+		"Fails": {
+			Reason: "The Pod says why.",
+			State:  "backup", Before: says("wrong password"), Fault: backupJobOf("Failed"), Code: exit.Unhealthy, Want: "wrong password", Writes: 1,
+		},
 		"Distributed": {Reason: "It needs a repository too.", State: "distributed-ready", Code: exit.Refused, Want: "spec.backup"},
 	}
 	for name, tc := range cases {

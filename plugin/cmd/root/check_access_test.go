@@ -19,10 +19,15 @@ func TestCheckSendsToken(t *testing.T) {
 		fault  fixture.Fault
 		want   string
 	}{
-		"Writer":    {reason: "A token that can write is preferred.", tokens: map[string]string{"reader.a": "reads", "writer": "writes\n"}, want: "a collection was created, written to and deleted"},
-		"Reader":    {reason: "There is no other token.", tokens: map[string]string{"reader.a": "reads"}, want: "401"},
-		"Empty":     {reason: "The Secret has no token.", want: "cannot find a token in Secret demo-tokens"},
-		"Forbidden": {reason: "The user may not read the Secret.", tokens: map[string]string{"writer": "writes"}, fault: fixture.Forbid("/secrets/"), want: "cannot read a token"},
+		"Writer": {
+			reason: "A token that can write is preferred.",
+			tokens: map[string]string{"reader.a": "reads", "writer": "writes\n"}, want: "a collection was created, written to and deleted",
+		},
+		"Reader": {reason: "There is no other token.", tokens: map[string]string{"reader.a": "reads"}, want: "401"},
+		"Empty":  {reason: "The Secret has no token.", want: "cannot find a token in Secret demo-tokens"},
+		"Forbidden": {
+			reason: "The user may not read the Secret.", tokens: map[string]string{"writer": "writes"}, fault: fixture.Forbid("/secrets/"), want: "cannot read a token",
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

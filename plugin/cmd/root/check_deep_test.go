@@ -140,9 +140,13 @@ func TestDeepCheckOfSlowServer(t *testing.T) {
 		code   exit.Code
 		want   string
 	}{
-		"Hangs":     {reason: "A server that rebuilds an index answers later.", fault: fixture.Hang("/count"), code: exit.Fine, want: "may be loading or rebuilding the index"},
-		"Stops":     {reason: "A damaged index can stop the server.", fault: fixture.Break("/count"), code: exit.Unhealthy, want: "1 of 2 do not work"},
-		"Forbidden": {reason: "A user who lacks the permission did not reach the server.", fault: fixture.Forbid("/databases"), code: exit.Fine, want: "cannot list them"},
+		"Hangs": {
+			reason: "A server that rebuilds an index answers later.", fault: fixture.Hang("/count"), code: exit.Fine, want: "may be loading or rebuilding the index",
+		},
+		"Stops": {reason: "A damaged index can stop the server.", fault: fixture.Break("/count"), code: exit.Unhealthy, want: "1 of 2 do not work"},
+		"Forbidden": {
+			reason: "A user who lacks the permission did not reach the server.", fault: fixture.Forbid("/databases"), code: exit.Fine, want: "cannot list them",
+		},
 		"PodForbidden": {
 			reason: "A Pod that the user cannot read may be ready.",
 			fault:  fixture.Forbid("/pods/demo-1"), code: exit.Fine, want: "Collections cannot read Pod demo-1",

@@ -23,7 +23,9 @@ func TestCheckMemoryOfCrossplane(t *testing.T) {
 		forbidden       string
 		result, message string
 	}{
-		"Small":        {"1Gi", map[string]int{"pods": 100, "secrets": 1}, "", v1.ResultPassed, "with 100 Pods and 1 Secret in the cluster, it needs about 131Mi of its 1Gi"},
+		"Small": {
+			"1Gi", map[string]int{"pods": 100, "secrets": 1}, "", v1.ResultPassed, "with 100 Pods and 1 Secret in the cluster, it needs about 131Mi of its 1Gi",
+		},
 		"ManyPods":     {"1Gi", map[string]int{"pods": 20000}, "", v1.ResultWarning, "resourcesCrossplane.limits.memory=2Gi"},
 		"ManySecrets":  {"1Gi", map[string]int{"secrets": 50000}, "", v1.ResultWarning, "resourcesCrossplane.limits.memory=3Gi"},
 		"ManyChromas":  {"1Gi", map[string]int{"pods": 700, "chromas": 700}, "", v1.ResultWarning, "about 855Mi"},

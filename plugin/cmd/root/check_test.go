@@ -191,11 +191,16 @@ func TestScratchCollectionIsDeleted(t *testing.T) {
 		want      string
 		stays     bool
 	}{
-		"Creation":    {reason: "A creation that is not answered can have been one.", world: &world{mute: "/collections"}, want: "no answer within"},
-		"Record":      {reason: "A record that is not answered changes nothing about it.", world: &world{mute: "/add"}, want: "no answer within"},
-		"Interrupted": {reason: "Who interrupts the check leaves nothing either.", world: &world{mute: "/add"}, interrupt: true, want: "interrupted. The test collection is deleted"},
-		"Refused":     {reason: "Neither does a refusal.", world: &world{readOnly: true}, want: "readonly database"},
-		"Stays":       {reason: "One that cannot be removed is named, also where the write failed.", world: &world{readOnly: true, lasting: true}, want: "can still exist", stays: true},
+		"Creation": {reason: "A creation that is not answered can have been one.", world: &world{mute: "/collections"}, want: "no answer within"},
+		"Record":   {reason: "A record that is not answered changes nothing about it.", world: &world{mute: "/add"}, want: "no answer within"},
+		"Interrupted": {
+			reason: "Who interrupts the check leaves nothing either.", world: &world{mute: "/add"}, interrupt: true, want: "interrupted. The test collection is deleted",
+		},
+		"Refused": {reason: "Neither does a refusal.", world: &world{readOnly: true}, want: "readonly database"},
+		"Stays": {
+			reason: "One that cannot be removed is named, also where the write failed.",
+			world:  &world{readOnly: true, lasting: true}, want: "can still exist", stays: true,
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -223,7 +228,8 @@ func TestPermissionsAreThoseOfNamedAccount(t *testing.T) {
 	server, w := fixture.Serve(t, fixture.Load(t, "ready")...), &world{}
 	server.Fault = w.fault
 	got := fixture.Run(t, server, "", "check", "demo", "-n", "default", "--crossplane-namespace", "platform", "--crossplane-account", "core")
-	if want := map[string]bool{"system:serviceaccount:platform:core": true}; !maps.Equal(want, w.users) || !strings.Contains(got.Out, "system:serviceaccount:platform:core has them") {
+	if want := map[string]bool{"system:serviceaccount:platform:core": true}; !maps.Equal(want, w.users) ||
+		!strings.Contains(got.Out, "system:serviceaccount:platform:core has them") {
 		t.Errorf("want %v, asked for %v:\n%s", want, w.users, got)
 	}
 }

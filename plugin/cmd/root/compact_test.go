@@ -72,43 +72,68 @@ func TestCompact(t *testing.T) {
 		return func(s *fixture.Server) { s.Agent.Product, s.Agent.Version = product, version }
 	}
 	cases := map[string]fixture.Change{
-		"Server":        {Reason: "The function restarts the server, not the plugin.", Args: args("--yes"), Writes: 1, Want: "This frees about 1.5 GiB"},
-		"NotAsked":      {Reason: "Without a terminal, --yes is required.", Args: args(), Code: exit.Usage},
-		"Client":        {Reason: "A dry run prints the estimate.", Args: args("--dry-run", "client"), Want: "The history since 2025-12-30T01:00:00Z ends"},
-		"Folders":       {Reason: "The folders stay without the flag.", Before: estimated(withFolders), Args: args("--yes"), Writes: 1, Want: "the erasure is incomplete"},
-		"RemoveFolders": {Reason: "The permission is for this request only.", Before: estimated(withFolders), Args: args("--yes", "--remove-folders"), Writes: 1, Want: "compact-remove-folders to " + requestNow},
+		"Server":   {Reason: "The function restarts the server, not the plugin.", Args: args("--yes"), Writes: 1, Want: "This frees about 1.5 GiB"},
+		"NotAsked": {Reason: "Without a terminal, --yes is required.", Args: args(), Code: exit.Usage},
+		"Client":   {Reason: "A dry run prints the estimate.", Args: args("--dry-run", "client"), Want: "The history since 2025-12-30T01:00:00Z ends"},
+		"Folders":  {Reason: "The folders stay without the flag.", Before: estimated(withFolders), Args: args("--yes"), Writes: 1, Want: "the erasure is incomplete"},
+		"RemoveFolders": {
+			Reason: "The permission is for this request only.",
+			Before: estimated(withFolders), Args: args("--yes", "--remove-folders"), Writes: 1, Want: "compact-remove-folders to " + requestNow,
+		},
 		"NoSpace": {
 			Reason: "The copy of the database cannot use free pages.", Args: args("--yes"), Code: exit.Refused, Want: `"size":"13Gi"`,
 			Before: estimated(func(s *fixture.Server) { s.Agent.Free, s.Agent.FreePages, s.Agent.Compact.Needs = 1<<30, 5<<30, 3<<30 }),
 		},
-		"OlderAgent":     {Reason: "The next Pod has a newer agent.", Before: running(chroma.ProductChroma, "1.5.9"), Args: args("--yes"), Writes: 1, Want: "too old to give an estimate"},
-		"VecturaDB":      {Reason: "No agent would compact it.", Before: running(chroma.ProductVecturaDB, "1.0.0"), Args: args("--yes"), Code: exit.Refused, Want: "VecturaDB 1.0.0"},
-		"UnknownVersion": {Reason: "The version is outside the table.", Before: running(chroma.ProductChroma, "1.99.0"), Args: args("--yes"), Code: exit.Refused, Want: "Chroma 1.99.0"},
+		"OlderAgent": {
+			Reason: "The next Pod has a newer agent.",
+			Before: running(chroma.ProductChroma, "1.5.9"), Args: args("--yes"), Writes: 1, Want: "too old to give an estimate",
+		},
+		"VecturaDB": {
+			Reason: "No agent would compact it.", Before: running(chroma.ProductVecturaDB, "1.0.0"), Args: args("--yes"), Code: exit.Refused, Want: "VecturaDB 1.0.0",
+		},
+		"UnknownVersion": {
+			Reason: "The version is outside the table.", Before: running(chroma.ProductChroma, "1.99.0"), Args: args("--yes"), Code: exit.Refused, Want: "Chroma 1.99.0",
+		},
 		"NotPrepared": {
 			Reason: "The agent says why it has no estimate.", Before: func(s *fixture.Server) { s.Agent.NotCompacted = "The agent has not prepared the volume." },
 			Args: args("--yes"), Code: exit.Refused, Want: "has not prepared",
 		},
 		"Damaged": {
-			Reason: "The agent does not write to a damaged database.", Before: estimated(func(s *fixture.Server) { s.Agent.Prepared.State = chroma.VolumeDatabaseDamaged }),
-			Args: args("--yes"), Code: exit.Refused, Want: "The database is damaged",
+			Reason: "The agent does not write to a damaged database.",
+			Before: estimated(func(s *fixture.Server) { s.Agent.Prepared.State = chroma.VolumeDatabaseDamaged }),
+			Args:   args("--yes"), Code: exit.Refused, Want: "The database is damaged",
 		},
-		"Blocked": {Reason: "The request would wait for the Secret, and restart the server at an unknown time.", State: "access", Args: args("--yes"), Code: exit.Refused, Want: "demo-tokens"},
+		"Blocked": {
+			Reason: "The request would wait for the Secret, and restart the server at an unknown time.",
+			State:  "access", Args: args("--yes"), Code: exit.Refused, Want: "demo-tokens",
+		},
 		"BlockedWithDefaultAgent": {
 			Reason: "Usually, the Composition names no image of the agent.", State: "access", Args: args("--yes"), Code: exit.Refused, Want: "demo-tokens",
 			Before: estimated(withoutInput),
 		},
-		"SameSecond":     {Reason: "The function takes a value only once.", Before: estimated(compacted(map[string]any{"request": requestNow, "state": "Failed"})), Args: args("--yes"), Writes: 1, Want: requestNow + "-2"},
-		"Pending":        {Reason: "A second request would restart the server again.", Before: estimated(requested("1")), Args: args("--yes"), Want: "makes no new one"},
-		"PendingFolders": {Reason: "The flag must not be ignored.", Before: estimated(requested("1")), Args: args("--yes", "--remove-folders"), Code: exit.Refused, Want: "removes no folders"},
-		"GitOps":         {Reason: "The controller would restore its value.", Before: writtenBy("argocd-controller"), Args: args("--yes"), Code: exit.Refused, Want: "argocd-controller will undo"},
-		"Forced":         {Reason: "The user overrides the controller.", Before: writtenBy("argocd-controller"), Args: args("--yes", "--force-conflicts"), Writes: 1},
-		"File":           {Reason: "A file is applied only by a user.", Before: writtenBy("kubectl"), Args: args("--yes"), Writes: 1, Want: "the next apply of the manifest"},
-		"NoBackup":       {Reason: "No backup keeps the history.", State: "restored", Args: args("--dry-run", "client"), Want: "has no spec.backup"},
-		"NoAnswer":       {Reason: "The agent does not answer.", Args: args("--yes"), Fault: fixture.Break("/proxy/"), Code: exit.Error},
-		"NoAgent":        {Reason: "Nothing compacts the volume.", State: "ready", Args: args("--yes"), Code: exit.Unhealthy, Want: "has no agent"},
-		"Incident":       {Reason: "The function would not start the server again.", State: "incident", Args: args("--yes"), Code: exit.Refused},
-		"Hibernated":     {Reason: "There is no Pod.", State: "hibernated", Args: args("--yes"), Code: exit.Unhealthy, Want: "kubectl chroma wake"},
-		"Distributed":    {Reason: "Only single-node Chromas have an agent.", State: "distributed-ready", Args: args("--yes"), Code: exit.Usage},
+		"SameSecond": {
+			Reason: "The function takes a value only once.",
+			Before: estimated(compacted(map[string]any{"request": requestNow, "state": "Failed"})), Args: args("--yes"), Writes: 1, Want: requestNow + "-2",
+		},
+		"Pending": {Reason: "A second request would restart the server again.", Before: estimated(requested("1")), Args: args("--yes"), Want: "makes no new one"},
+		"PendingFolders": {
+			Reason: "The flag must not be ignored.",
+			Before: estimated(requested("1")), Args: args("--yes", "--remove-folders"), Code: exit.Refused, Want: "removes no folders",
+		},
+		"GitOps": {
+			Reason: "The controller would restore its value.",
+			Before: writtenBy("argocd-controller"), Args: args("--yes"), Code: exit.Refused, Want: "argocd-controller will undo",
+		},
+		"Forced": {Reason: "The user overrides the controller.", Before: writtenBy("argocd-controller"), Args: args("--yes", "--force-conflicts"), Writes: 1},
+		"File": {
+			Reason: "A file is applied only by a user.", Before: writtenBy("kubectl"), Args: args("--yes"), Writes: 1, Want: "the next apply of the manifest",
+		},
+		"NoBackup":    {Reason: "No backup keeps the history.", State: "restored", Args: args("--dry-run", "client"), Want: "has no spec.backup"},
+		"NoAnswer":    {Reason: "The agent does not answer.", Args: args("--yes"), Fault: fixture.Break("/proxy/"), Code: exit.Error},
+		"NoAgent":     {Reason: "Nothing compacts the volume.", State: "ready", Args: args("--yes"), Code: exit.Unhealthy, Want: "has no agent"},
+		"Incident":    {Reason: "The function would not start the server again.", State: "incident", Args: args("--yes"), Code: exit.Refused},
+		"Hibernated":  {Reason: "There is no Pod.", State: "hibernated", Args: args("--yes"), Code: exit.Unhealthy, Want: "kubectl chroma wake"},
+		"Distributed": {Reason: "Only single-node Chromas have an agent.", State: "distributed-ready", Args: args("--yes"), Code: exit.Usage},
 	}
 	for name, tc := range cases {
 		if tc.State == "" {
@@ -133,15 +158,27 @@ func TestCompactWaitsForItsResult(t *testing.T) {
 		code  exit.Code
 		want  []string
 	}{
-		"Erased":     {reason: "The user learns what remains.", after: result(chroma.CompactErased, "message", ""), want: []string{"freed 477 MiB", "Earlier backups keep"}},
-		"Incomplete": {reason: "A script must notice the folders.", after: result(chroma.CompactIncomplete, "folders", int64(2)), code: exit.Unhealthy, want: []string{"incomplete", "- lost-0a1b err To also remove", "compact demo --remove-folders"}},
-		"NoSpace":    {reason: "The estimate was too low.", after: result(chroma.CompactNoSpace, "needed", int64(9<<30)), code: exit.Refused, want: []string{"needs about 9.0 GiB", `"size":"12Gi"`}},
-		"Unsupported": {
-			reason: "The next agent is too old as well.", after: result(chroma.CompactUnsupported, "message", "The agent is too old."), code: exit.Refused, want: []string{"The agent is too old."},
+		"Erased": {
+			reason: "The user learns what remains.", after: result(chroma.CompactErased, "message", ""), want: []string{"freed 477 MiB", "Earlier backups keep"},
 		},
-		"Failed": {reason: "The agent says why.", after: result(chroma.CompactFailed, "message", "disk I/O error"), code: exit.Error, want: []string{"disk I/O error"}},
+		"Incomplete": {
+			reason: "A script must notice the folders.", after: result(chroma.CompactIncomplete, "folders", int64(2)), code: exit.Unhealthy,
+			want: []string{"incomplete", "- lost-0a1b err To also remove", "compact demo --remove-folders"},
+		},
+		"NoSpace": {
+			reason: "The estimate was too low.",
+			after:  result(chroma.CompactNoSpace, "needed", int64(9<<30)), code: exit.Refused, want: []string{"needs about 9.0 GiB", `"size":"12Gi"`},
+		},
+		"Unsupported": {
+			reason: "The next agent is too old as well.",
+			after:  result(chroma.CompactUnsupported, "message", "The agent is too old."), code: exit.Refused, want: []string{"The agent is too old."},
+		},
+		"Failed": {
+			reason: "The agent says why.", after: result(chroma.CompactFailed, "message", "disk I/O error"), code: exit.Error, want: []string{"disk I/O error"},
+		},
 		"InStatus": {
-			reason: "The error does not repeat the status.", code: exit.Error, want: []string{"disk I/O error", "error: the erasure has not succeeded. The status above"},
+			reason: "The error does not repeat the status.",
+			code:   exit.Error, want: []string{"disk I/O error", "error: the erasure has not succeeded. The status above"},
 			after: func(s *fixture.Server) {
 				result(chroma.CompactFailed, "message", "disk I/O error")(s)
 				s.Edit("Chroma", "demo", func(u *unstructured.Unstructured) {

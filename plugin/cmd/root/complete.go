@@ -89,7 +89,8 @@ func clients(f factory.Factory) cobra.CompletionFunc {
 	return func(command *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {
 		ctx, cancel := context.WithTimeout(command.Context(), patienceOfCompletion)
 		defer cancel()
-		return slices.DeleteFunc(token.Clients(ctx, f, args[0]), func(name string) bool { return !strings.HasPrefix(name, typed) }), cobra.ShellCompDirectiveNoFileComp
+		return slices.DeleteFunc(token.Clients(ctx, f, args[0]),
+			func(name string) bool { return !strings.HasPrefix(name, typed) }), cobra.ShellCompDirectiveNoFileComp
 	}
 }
 

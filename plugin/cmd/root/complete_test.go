@@ -16,12 +16,14 @@ func TestCompletionFromTheCluster(t *testing.T) {
 		args  []string
 		want  string
 	}{
-		"Name":         {reason: "Names of Chroma.", args: []string{"status", "d"}, want: "demo\n"},
-		"PVC":          {reason: "Names of PVCs.", args: []string{"volume", "adopt", "d"}, want: "demo-1\n"},
-		"Image":        {reason: "Images that run.", args: []string{"upgrade", "check", "demo", "--image", "docker"}, want: "docker.io/chromadb/chroma:1.5.9\n"},
-		"Namespace":    {reason: "Namespaces.", args: []string{"status", "--namespace", "def"}, want: "default\n"},
-		"Reason":       {reason: "Reasons of the table.", args: []string{"explain", "PVCL"}, want: "PVCLost\n"},
-		"Incident":     {reason: "Only what has an open incident, with its code.", state: "incident", args: []string{"incident", "show", ""}, want: "demo\tincident efbtlcny-4\n"},
+		"Name":      {reason: "Names of Chroma.", args: []string{"status", "d"}, want: "demo\n"},
+		"PVC":       {reason: "Names of PVCs.", args: []string{"volume", "adopt", "d"}, want: "demo-1\n"},
+		"Image":     {reason: "Images that run.", args: []string{"upgrade", "check", "demo", "--image", "docker"}, want: "docker.io/chromadb/chroma:1.5.9\n"},
+		"Namespace": {reason: "Namespaces.", args: []string{"status", "--namespace", "def"}, want: "default\n"},
+		"Reason":    {reason: "Reasons of the table.", args: []string{"explain", "PVCL"}, want: "PVCLost\n"},
+		"Incident": {
+			reason: "Only what has an open incident, with its code.", state: "incident", args: []string{"incident", "show", ""}, want: "demo\tincident efbtlcny-4\n",
+		},
 		"Declare":      {reason: "So where it is ended.", state: "incident", args: []string{"incident", "declare", "d"}, want: "demo\tincident efbtlcny-4\n"},
 		"NoIncident":   {reason: "What has none is not completed.", args: []string{"incident", "show", ""}, want: ":4\n"},
 		"IncidentList": {reason: "A list takes no name.", state: "incident", args: []string{"incident", "list", ""}, want: ":4\n"},

@@ -22,7 +22,9 @@ func logOfCopy(applied bool, one transfer.CollectionReport) string {
 	return "comparing books: 0 of 2000 records\n" + string(line) + "\n"
 }
 
-var copied = logOfCopy(true, transfer.CollectionReport{New: true, Searches: transfer.SearchesSame, Changes: []string{"The index changes from HNSW to SPANN."}, Records: 2000, Missing: 2000, Written: 2000})
+var copied = logOfCopy(true, transfer.CollectionReport{
+	New: true, Searches: transfer.SearchesSame, Changes: []string{"The index changes from HNSW to SPANN."}, Records: 2000, Missing: 2000, Written: 2000,
+})
 
 func TestCopyJob(t *testing.T) {
 	const far = "https://demo-rw.old.svc:8000"
@@ -38,22 +40,29 @@ func TestCopyJob(t *testing.T) {
 		return jobCase{change, end}
 	}
 	cases := map[string]jobCase{
-		"FromURL": of("The Job gets single keys of the user's Secret.", far+" demo --source-token-secret old --source-ca-secret old", "The copy is verified.", exit.Fine, &ending{log: copied}),
-		"AllFlags": of("The agent gets each choice.", "demo default/demo --tenant a --tenant b --database d --collection c --to-tenant t --to-database e --to-collection x "+
-			"--rename-key $ref=ref --only-missing --delete --yes --dry-run --target-token-secret old:CHROMA_HOST -o yaml", "result: Compared", exit.Fine, &ending{log: logOfCopy(false, transfer.CollectionReport{})}),
+		"FromURL": of("The Job gets single keys of the user's Secret.",
+			far+" demo --source-token-secret old --source-ca-secret old", "The copy is verified.", exit.Fine, &ending{log: copied}),
+		"AllFlags": of("The agent gets each choice.",
+			"demo default/demo --tenant a --tenant b --database d --collection c --to-tenant t --to-database e --to-collection x "+
+				"--rename-key $ref=ref --only-missing --delete --yes --dry-run --target-token-secret old:CHROMA_HOST -o yaml",
+			"result: Compared", exit.Fine, &ending{log: logOfCopy(false, transfer.CollectionReport{})}),
 		"TwoURLs": of("No Chroma tells the image.", far+" http://chroma.example.org --agent-image example.org/agent", "verified", exit.Fine, &ending{log: copied}),
-		"NeedsYes": of("The Job cannot ask.", far+" demo", "use --yes", exit.Usage, &ending{code: 3, message: "it needs --yes", log: logOfCopy(false, transfer.CollectionReport{
-			Records: 9, Different: 7, Examples: transfer.Examples{Different: []string{"a", "b\x1b[2J"}},
-		})}),
+		"NeedsYes": of("The Job cannot ask.", far+" demo", "use --yes", exit.Usage,
+			&ending{code: 3, message: "it needs --yes", log: logOfCopy(false, transfer.CollectionReport{
+				Records: 9, Different: 7, Examples: transfer.Examples{Different: []string{"a", "b\x1b[2J"}},
+			})}),
 		"Refused": of("The target lacks a feature.", far+" demo", "refused: It has sparse vectors.", exit.Refused,
 			&ending{code: 3, message: "refused", log: logOfCopy(false, transfer.CollectionReport{New: true, Refusal: "It has sparse vectors."})}),
-		"NotVerified": of("The record is named.", far+" demo", `failed: "a": the source cannot deliver it`, exit.Unhealthy, &ending{code: 4, message: "not verified", log: logOfCopy(true, transfer.CollectionReport{
-			Records: 9, Missing: 9, Written: 6, Failed: 3, Failures: []transfer.Failure{{ID: "a", Cause: "the source cannot deliver it"}},
-		})}),
+		"NotVerified": of("The record is named.", far+" demo", `failed: "a": the source cannot deliver it`,
+			exit.Unhealthy, &ending{code: 4, message: "not verified", log: logOfCopy(true, transfer.CollectionReport{
+				Records: 9, Missing: 9, Written: 6, Failed: 3, Failures: []transfer.Failure{{ID: "a", Cause: "the source cannot deliver it"}},
+			})}),
 		"Typo": of("The exit code is that without --job.", far+" demo --collection typo", "cannot select", exit.Usage,
 			&ending{code: 3, message: `cannot select the collection "typo"`, log: `{"tenants":null,"collections":null}` + "\n"}),
-		"Fails":       of("An empty report is no result.", far+" demo", "the Job failed: the token is wrong", exit.Error, &ending{code: 1, message: "the token is wrong", log: `{"tenants":null,"collections":null}` + "\n"}),
-		"FailsLater":  of("A report without a failed record is no success.", far+" demo", "The copy is not verified.", exit.Error, &ending{code: 1, message: "cannot create the database", log: copied}),
+		"Fails": of("An empty report is no result.", far+" demo", "the Job failed: the token is wrong",
+			exit.Error, &ending{code: 1, message: "the token is wrong", log: `{"tenants":null,"collections":null}` + "\n"}),
+		"FailsLater": of("A report without a failed record is no success.", far+" demo", "The copy is not verified.",
+			exit.Error, &ending{code: 1, message: "cannot create the database", log: copied}),
 		"NoReport":    of("Success needs a report.", far+" demo", "no report", exit.Error, &ending{log: "comparing\n"}),
 		"Namespace":   of("No Secret is copied.", "old/demo demo", "--source-token-secret", exit.Usage, nil),
 		"Context":     of("The Job has no kubeconfig.", "old demo --target-context other", "as a URL", exit.Usage, nil),
@@ -64,10 +73,12 @@ func TestCopyJob(t *testing.T) {
 		"SameName":    of("Both names are one Chroma.", "demo default/demo", "its own target", exit.Refused, nil),
 		"SameService": of("The URL is that of the Chroma.", "http://demo-rw.default.svc.cluster.local:8000/ demo", "its own target", exit.Refused, nil),
 	}
-	cases["LaterAgent"] = of("Its exit code counts.", far+" demo", "The copy is not verified.", exit.Unhealthy, &ending{code: 4, message: "a new cause", log: copied})
-	suspect := of("The Job learns of the damage.", "demo "+far+" --delete --yes", "the source is suspect", exit.Unhealthy, &ending{code: 4, log: logOfCopy(true, transfer.CollectionReport{
-		Suspect: "its condition DataIntact reports IndexDamaged", Records: 9, Missing: 2, Written: 2, Different: 7, Kept: 7, Surplus: 1,
-	})})
+	cases["LaterAgent"] = of("Its exit code counts.", far+" demo", "The copy is not verified.",
+		exit.Unhealthy, &ending{code: 4, message: "a new cause", log: copied})
+	suspect := of("The Job learns of the damage.", "demo "+far+" --delete --yes", "the source is suspect",
+		exit.Unhealthy, &ending{code: 4, log: logOfCopy(true, transfer.CollectionReport{
+			Suspect: "its condition DataIntact reports IndexDamaged", Records: 9, Missing: 2, Written: 2, Different: 7, Kept: 7, Surplus: 1,
+		})})
 	suspect.Before = func(s *fixture.Server) { secret(s); reportDamage(s, "IndexDamaged", "books") }
 	cases["Suspect"] = suspect
 	for name, tc := range cases {
@@ -96,7 +107,8 @@ func TestJobIsFollowedThroughRetries(t *testing.T) {
 	const name = "demo-copy-1767229200"
 	created := parsed(`{apiVersion: batch/v1, kind: Job, metadata: {name: ` + name + `}, spec: {template: {spec: {containers: [{name: copy}]}}}}`)
 	server, looks, reads := fixture.Serve(t, fixture.Load(t, "tokens")...), 0, 0
-	with(`{apiVersion: v1, kind: Event, metadata: {namespace: default, name: e}, type: Warning, message: exceeded quota, involvedObject: {kind: Job, name: ` + name + `}}`)(server)
+	with(`{apiVersion: v1, kind: Event, metadata: {namespace: default, name: e}, type: Warning, message: exceeded quota, involvedObject: {kind: Job, name: ` +
+		name + `}}`)(server)
 	with(`{apiVersion: v1, kind: Event, metadata: {namespace: default, name: a}, type: Warning, message: of another Job,
   lastTimestamp: "2026-01-01T00:30:00Z", involvedObject: {kind: Job, uid: other, name: ` + name + `}}`)(server)
 	server.Fault = func(w http.ResponseWriter, r *http.Request) bool {

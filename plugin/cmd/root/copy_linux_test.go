@@ -16,7 +16,8 @@ func TestCopyAsksBeforeLosses(t *testing.T) {
 	both.put(t, "source", after)
 	both.put(t, "target", before)
 	answer := func(text string) fixture.Result {
-		return fixture.AtTerminal(t, nil, func() string { return text }, "copy", both.url, both.url, "--collection", "source", "--to-collection", "target", "--delete")
+		return fixture.AtTerminal(t, nil, func() string { return text }, "copy", both.url, both.url,
+			"--collection", "source", "--to-collection", "target", "--delete")
 	}
 	const question = "overwrite 2 records and delete 1 record? [y/N]"
 	endsWith(t, answer(""), exit.Error, question, "Nothing was written.")

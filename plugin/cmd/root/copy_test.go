@@ -148,7 +148,8 @@ func TestCopy(t *testing.T) {
 			got := copyWith(t.Context(), nil, append([]string{from.url, to.url}, flags...)...)
 			endsWith(t, got, code)
 			to.has(t, name, want)
-			fmt.Fprintf(&told, "$ copy %s\n%s\n", strings.Join(flags, " "), strings.NewReplacer(from.url, "SOURCE", to.url, "TARGET").Replace(withoutProgress(got).String()))
+			fmt.Fprintf(&told, "$ copy %s\n%s\n", strings.Join(flags, " "),
+				strings.NewReplacer(from.url, "SOURCE", to.url, "TARGET").Replace(withoutProgress(got).String()))
 		}
 		step(exit.Fine, nil, "--dry-run")
 		step(exit.Fine, original)
@@ -168,7 +169,8 @@ func TestCopy(t *testing.T) {
 	})
 
 	each("Renamed", func(t *testing.T, name string) {
-		got := copyWith(t.Context(), nil, from.url, from.url, "--collection", name, "--to-tenant", "acme", "--to-database", "shop", "--to-collection", "other", "-o", "json")
+		got := copyWith(t.Context(), nil, from.url, from.url, "--collection", name, "--to-tenant", "acme",
+			"--to-database", "shop", "--to-collection", "other", "-o", "json")
 		document := v1.Copy{}
 		if err := json.Unmarshal([]byte(got.Out), &document); err != nil || document.Result != v1.CopyVerified || document.Total.Written != 3 {
 			t.Errorf("want a verified copy, got %v and:\n%s", err, got)
@@ -249,7 +251,8 @@ func TestCopy(t *testing.T) {
 		kubeconfig := fileWith(t, fmt.Sprintf(`{current-context: here, clusters: [{name: here, cluster: {server: %q}}, {name: there, cluster: {server: %q}}],`+
 			` contexts: [{name: here, context: {cluster: here}}, {name: there, context: {cluster: there}}]}`, here.URL, there.URL))
 		got := copyWith(t.Context(), nil, "demo", "default/demo", "--collection", name, "--kubeconfig", kubeconfig, "--server", here.URL, "--target-context", "there")
-		endsWith(t, got, exit.Fine, "waiting for the target: no Pod is ready. To see why: kubectl chroma status demo -n default --context there", "The copy is verified.")
+		endsWith(t, got, exit.Fine, "waiting for the target: no Pod is ready. To see why: kubectl chroma status demo -n default --context there",
+			"The copy is verified.")
 		to.has(t, name, original)
 		for _, request := range beyond(t, "copy", there.Requests()) {
 			t.Errorf("copy asks for %q, which the table of permissions does not name", request)

@@ -68,8 +68,9 @@ func TestCreateRefusesFlags(t *testing.T) {
 		"a --max-size much": "--max-size", "a --max-memory 0": "--max-memory",
 		"a --tls-secret tls": "needs --tokens", "a --tokens --tls-secret=": "is empty", "a --backup-secret KEY=SECRET": "not the name of a Secret",
 		"a --schedule @daily": "needs --backup-secret", "a --backup-secret b --schedule nightly": "--schedule", "a --backup-secret b --schedule TZ=UTC": "--schedule",
-		"a --vectors 5": "like --vectors 1000000 --dimension 768", "a --vectors 0 --dimension 2": "--vectors is 0", "a --vectors 5 --dimension -1": "--dimension is -1",
-		"a --collections 5": "needs --vectors", "a --vectors 5 --dimension 2 --collections 0": "--collections is 0",
+		"a --vectors 5": "like --vectors 1000000 --dimension 768", "a --vectors 0 --dimension 2": "--vectors is 0",
+		"a --vectors 5 --dimension -1": "--dimension is -1",
+		"a --collections 5":            "needs --vectors", "a --vectors 5 --dimension 2 --collections 0": "--collections is 0",
 		"a --mode big": "single-node or distributed", "a --bucket b": "needs --mode distributed", "a --mode distributed": "needs --postgres and --bucket",
 		"a " + distributedStores + " --size 1Gi": "needs --mode single-node", "a " + distributedStores + " --image 1.5.9": "--image",
 		"a " + distributedStores + " --postgres u:SECRET@db": "belong in a Secret", "a " + distributedStores + " --postgres db?password=SECRET": "belong in a Secret",
@@ -131,14 +132,23 @@ func TestCreateAcceptsWhatLintAccepts(t *testing.T) {
 func TestCreateApplies(t *testing.T) {
 	args := func(text string) []string { return strings.Fields("create --apply " + text) }
 	for name, tc := range map[string]fixture.Change{
-		"Team":                 {Reason: "The next commands create the Secrets.", State: "ready", Args: args("team " + team), Want: "token create -n default team CLIENT", Writes: 1},
+		"Team": {
+			Reason: "The next commands create the Secrets.", State: "ready", Args: args("team " + team), Want: "token create -n default team CLIENT", Writes: 1,
+		},
 		"Exists":               {Reason: "An existing Chroma is never changed.", State: "ready", Args: args("demo"), Code: exit.Refused, Want: "is unchanged"},
 		"Retained":             {Reason: "The new Chroma would open old data.", State: "retained", Args: args("demo"), Want: "PVC demo-1 exists", Code: exit.Usage},
 		"RetainedAndConfirmed": {Reason: "The user wants the old data.", State: "retained", Args: args("demo --yes"), Writes: 1},
-		"TooSmall":             {Reason: "A flag wins over the estimate.", State: "ready", Args: args("big --vectors 1000000 --dimension 768 --memory 1Gi"), Want: "about 5Gi", Writes: 1},
-		"Distributed":          {Reason: "The next commands create the Secrets.", State: "ready", Args: args("big " + distributedStores), Want: "generic big-storage", Writes: 1},
-		"DryRun":               {Reason: "A dry run writes nothing.", State: "ready", Args: args("team --dry-run server"), Want: "server dry run"},
-		"NoKind":               {Reason: "Nothing is installed.", State: "ready", Args: args("team"), Fault: without("chromadotnet.org/v1alpha1"), Code: exit.Unhealthy, Want: "kubectl chroma check"},
+		"TooSmall": {
+			Reason: "A flag wins over the estimate.", State: "ready", Args: args("big --vectors 1000000 --dimension 768 --memory 1Gi"), Want: "about 5Gi", Writes: 1,
+		},
+		"Distributed": {
+			Reason: "The next commands create the Secrets.", State: "ready", Args: args("big " + distributedStores), Want: "generic big-storage", Writes: 1,
+		},
+		"DryRun": {Reason: "A dry run writes nothing.", State: "ready", Args: args("team --dry-run server"), Want: "server dry run"},
+		"NoKind": {
+			Reason: "Nothing is installed.",
+			State:  "ready", Args: args("team"), Fault: without("chromadotnet.org/v1alpha1"), Code: exit.Unhealthy, Want: "kubectl chroma check",
+		},
 	} {
 		t.Run(name, tc.Test)
 	}

@@ -87,18 +87,37 @@ func TestInstallShowsRefusedDefinition(t *testing.T) {
 		code   exit.Code
 		want   string
 	}{
-		"New":          {"The kind will never exist.", xrd(t, cluster.Chroma(), nil), tooExpensive("chromas"), exit.Refused, refusal},
-		"Upgrade":      {"The previous CRD stays established.", upgraded(), tooExpensive("chromas"), exit.Refused, refusal},
-		"Vald":         {"Each definition counts.", xrd(t, cluster.ValdOperatorRelease(), nil), tooExpensive("vald"), exit.Refused, "kubectl describe xrd valdoperatorreleases.vald.vdaas.org"},
-		"Composite":    {"With claims, there are two CRDs.", xrd(t, cluster.XChroma(), map[string]int64{"Offered": 2}), tooExpensive("xchromas"), exit.Refused, "refuses the CRD xchromas."},
-		"Claim":        {"With claims, there are two CRDs.", xrd(t, cluster.XChroma(), map[string]int64{"Established": 2, "Offered": 1}), tooExpensive("chromas"), exit.Refused, refusal},
-		"Applied":      {"Crossplane has succeeded, so no dry run is needed.", xrd(t, cluster.Chroma(), map[string]int64{"Established": 2}), tooExpensive("chromas"), exit.Fine, ready},
+		"New":     {"The kind will never exist.", xrd(t, cluster.Chroma(), nil), tooExpensive("chromas"), exit.Refused, refusal},
+		"Upgrade": {"The previous CRD stays established.", upgraded(), tooExpensive("chromas"), exit.Refused, refusal},
+		"Vald": {
+			"Each definition counts.", xrd(t, cluster.ValdOperatorRelease(), nil), tooExpensive("vald"),
+			exit.Refused, "kubectl describe xrd valdoperatorreleases.vald.vdaas.org",
+		},
+		"Composite": {
+			"With claims, there are two CRDs.", xrd(t, cluster.XChroma(), map[string]int64{"Offered": 2}),
+			tooExpensive("xchromas"), exit.Refused, "refuses the CRD xchromas.",
+		},
+		"Claim": {
+			"With claims, there are two CRDs.", xrd(t, cluster.XChroma(), map[string]int64{"Established": 2, "Offered": 1}),
+			tooExpensive("chromas"), exit.Refused, refusal,
+		},
+		"Applied": {
+			"Crossplane has succeeded, so no dry run is needed.",
+			xrd(t, cluster.Chroma(), map[string]int64{"Established": 2}), tooExpensive("chromas"), exit.Fine, ready,
+		},
 		"NoGeneration": {"An older Crossplane has written the condition.", xrd(t, cluster.Chroma(), map[string]int64{"Established": 0}), nil, exit.Fine, ready},
 		"Accepted":     {"The new fields do not exist before Crossplane has applied the CRD.", upgraded(), nil, exit.TimedOut, timeout + "."},
 		"Earlier":      {"The definition of a refused version is about to be replaced.", earlier, tooExpensive("chromas"), exit.TimedOut, timeout + "."},
-		"Policy":       {"A policy may refuse only this user.", upgraded(), failing("/customresourcedefinitions/chromas", denial), exit.TimedOut, timeout + " (its dry run failed"},
-		"NoDryRun":     {"Crossplane has more permissions.", upgraded(), fixture.Forbid("/customresourcedefinitions/chromas"), exit.TimedOut, timeout + " (its dry run failed"},
-		"Unreadable":   {"Earlier releases needed no such permission.", upgraded(), fixture.Forbid("/compositeresourcedefinitions"), exit.Fine, "note: the definitions are not checked"},
+		"Policy": {
+			"A policy may refuse only this user.", upgraded(), failing("/customresourcedefinitions/chromas", denial), exit.TimedOut, timeout + " (its dry run failed",
+		},
+		"NoDryRun": {
+			"Crossplane has more permissions.", upgraded(), fixture.Forbid("/customresourcedefinitions/chromas"), exit.TimedOut, timeout + " (its dry run failed",
+		},
+		"Unreadable": {
+			"Earlier releases needed no such permission.", upgraded(), fixture.Forbid("/compositeresourcedefinitions"),
+			exit.Fine, "note: the definitions are not checked",
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -119,7 +138,8 @@ func TestInstallShowsRefusedDefinition(t *testing.T) {
 }
 
 func TestCheckShowsRefusedDefinition(t *testing.T) {
-	const missing, refusal = "failed Definitions the kind Chroma does not exist: ", "the API server refuses the CRD chromas.chroma.chromadotnet.org: spec.a: Forbidden: estimated"
+	const missing, refusal = "failed Definitions the kind Chroma does not exist: ", "the API server refuses the CRD chromas.chroma.chromadotnet.org: " +
+		"spec.a: Forbidden: estimated"
 	const unapplied = "Crossplane has not applied the definition chromas.chroma.chromadotnet.org, and its dry run failed"
 	noKind := failing("/apis/chroma.chromadotnet.org/", apierrors.NewNotFound(schema.GroupResource{}, ""))
 	noDryRun, unreadable := fixture.Forbid("/customresourcedefinitions"), fixture.Forbid("/compositeresourcedefinitions")

@@ -28,7 +28,8 @@ func TestDelete(t *testing.T) {
 			Writes: 1,
 		},
 		"Lose": {
-			Reason: "Nothing is deleted before the policy Delete is in effect. The error says how to restore the policy.", State: "ready", Args: args("--delete-data", "--timeout", "100ms", "--yes"),
+			Reason: "Nothing is deleted before the policy Delete is in effect. The error says how to restore the policy.",
+			State:  "ready", Args: args("--delete-data", "--timeout", "100ms", "--yes"),
 			Code: exit.TimedOut, Want: takenBack, Writes: 1,
 		},
 		"Neither": {Reason: "One of --keep-data and --delete-data is required.", State: "ready", Args: args("--yes"), Code: exit.Usage},
@@ -36,8 +37,11 @@ func TestDelete(t *testing.T) {
 			Reason: "The command does not delete a ValdOperatorRelease, and prints how to do it.", State: "vald-completed", Args: []string{"delete", "vor/demo"},
 			Code: exit.Usage, Want: "kubectl delete valdoperatorrelease -n default demo",
 		},
-		"Kind":     {Reason: "An unknown kind is refused.", State: "ready", Args: []string{"delete", "pod/demo"}, Code: exit.Usage, Want: "neither a Chroma"},
-		"Backups":  {Reason: "The output says how to restore the last backup.", State: "backup", Args: args("--keep-data", "--yes"), Want: "kubectl chroma restore latest --of default/demo", Writes: 1},
+		"Kind": {Reason: "An unknown kind is refused.", State: "ready", Args: []string{"delete", "pod/demo"}, Code: exit.Usage, Want: "neither a Chroma"},
+		"Backups": {
+			Reason: "The output says how to restore the last backup.",
+			State:  "backup", Args: args("--keep-data", "--yes"), Want: "kubectl chroma restore latest --of default/demo", Writes: 1,
+		},
 		"Both":     {Reason: "The two flags contradict each other.", State: "ready", Args: args("--keep-data", "--delete-data"), Code: exit.Usage},
 		"NotAsked": {Reason: "Without a terminal, --yes is required.", State: "ready", Args: args("--delete-data"), Code: exit.Usage},
 		"Client":   {Reason: "A client-side dry run prints the change.", State: "ready", Args: args("--delete-data", "--dry-run", "client")},
@@ -53,25 +57,36 @@ func TestDelete(t *testing.T) {
 		},
 		"VectorsHeld": {
 			Reason: "The error lists the Objects that provider-kubernetes has not released.", State: "distributed-ready",
-			Args: args("--keep-data", "--yes", "--wait", "--timeout", "1500ms"), Code: exit.TimedOut, Want: "not all of its Objects: compaction-service-memberlist, ", Writes: 6,
+			Args: args("--keep-data", "--yes", "--wait", "--timeout", "1500ms"), Code: exit.TimedOut,
+			Want: "not all of its Objects: compaction-service-memberlist, ", Writes: 6,
 		},
-		"VectorsServer":   {Reason: "A server-side dry run of the deletion changes nothing.", State: "distributed-ready", Args: args("--keep-data", "--dry-run", "server")},
-		"VectorsNotAsked": {Reason: "Deleting a distributed Chroma also needs a confirmation.", State: "distributed-ready", Args: args("--keep-data"), Code: exit.Usage},
-		"VectorsLose":     {Reason: "The data of a distributed Chroma is never deleted.", State: "distributed-ready", Args: args("--delete-data", "--yes"), Code: exit.Refused},
+		"VectorsServer": {
+			Reason: "A server-side dry run of the deletion changes nothing.", State: "distributed-ready", Args: args("--keep-data", "--dry-run", "server"),
+		},
+		"VectorsNotAsked": {
+			Reason: "Deleting a distributed Chroma also needs a confirmation.", State: "distributed-ready", Args: args("--keep-data"), Code: exit.Usage,
+		},
+		"VectorsLose": {
+			Reason: "The data of a distributed Chroma is never deleted.", State: "distributed-ready", Args: args("--delete-data", "--yes"), Code: exit.Refused,
+		},
 		"KeepUnread": {
-			Reason: "Without reading the PVC, the command cannot tell whether it would be kept.", State: "ready", Args: args("--keep-data", "--yes"), Fault: fixture.Forbid("/persistentvolumeclaims"),
+			Reason: "Without reading the PVC, the command cannot tell whether it would be kept.",
+			State:  "ready", Args: args("--keep-data", "--yes"), Fault: fixture.Forbid("/persistentvolumeclaims"),
 			Code: exit.Error,
 		},
 		"LoseUnread": {
-			Reason: "Without reading the PVC, the command cannot tell whether it would be deleted.", State: "ready", Args: args("--delete-data", "--yes", "--wait"), Fault: fixture.Break("/persistentvolumeclaims"),
+			Reason: "Without reading the PVC, the command cannot tell whether it would be deleted.",
+			State:  "ready", Args: args("--delete-data", "--yes", "--wait"), Fault: fixture.Break("/persistentvolumeclaims"),
 			Code: exit.Error,
 		},
 		"Hangs": {
-			Reason: "The API server does not answer in time about the PVC.", State: "ready", Args: args("--keep-data", "--yes", "--request-timeout", "1s"), Fault: fixture.Hang("/persistentvolumeclaims"),
+			Reason: "The API server does not answer in time about the PVC.",
+			State:  "ready", Args: args("--keep-data", "--yes", "--request-timeout", "1s"), Fault: fixture.Hang("/persistentvolumeclaims"),
 			Code: exit.TimedOut,
 		},
 		"PatchHangs": {
-			Reason: "Without an answer, the policy may have changed.", State: "ready", Args: args("--delete-data", "--yes", "--request-timeout", "2s"), Fault: fixture.Writing(fixture.Hang("/")),
+			Reason: "Without an answer, the policy may have changed.",
+			State:  "ready", Args: args("--delete-data", "--yes", "--request-timeout", "2s"), Fault: fixture.Writing(fixture.Hang("/")),
 			Code: exit.TimedOut, Want: takenBack,
 		},
 		"PatchForbidden": {
@@ -79,7 +94,8 @@ func TestDelete(t *testing.T) {
 			Code: exit.Error, Want: `cannot patch resource "chromas"`,
 		},
 		"CompositeUnread": {
-			Reason: "The XChroma has the policy in effect, and cannot be read.", State: "claim-backed", Args: args("--keep-data", "--yes", "--wait"), Fault: fixture.Forbid("/xchromas"),
+			Reason: "The XChroma has the policy in effect, and cannot be read.",
+			State:  "claim-backed", Args: args("--keep-data", "--yes", "--wait"), Fault: fixture.Forbid("/xchromas"),
 			Code: exit.Error,
 		},
 		"Claim": {

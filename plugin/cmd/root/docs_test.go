@@ -113,7 +113,8 @@ same permissions as the real change.
 - ` + "`check` writes to the server, and deletes what it has written. It also asks each Pod of a gateway." + `
 - ` + "`status`, `report`, `history`, `repair` and `compact`" + ` ask the agent in the Pod of a server.
 - With ` + "`spec.access`, `check` and `history`" + ` read a token from its Secret. Without this permission, ` + "`history`" + ` fails.
-- ` + "`status`, `check` and `report`" + ` read the Secrets with the tokens to find invalid entries. Where limited tokens exist, the agent shows only totals without a token.
+- ` + "`status`, `check` and `report`" +
+		` read the Secrets with the tokens to find invalid entries. Where limited tokens exist, the agent shows only totals without a token.
 - For a ValdOperatorRelease, a command needs its verbs on ` + "`valdoperatorreleases` instead of `chromas`" + `.
   ` + "`status`, `check` and `restore` reach Vald through `pods/portforward`. `upgrade plan -f`" + ` fails unless it can read what the function reads.
 - ` + "`token create` and `token revoke`" + ` ask each Pod whether it accepts the token.
@@ -130,7 +131,8 @@ same permissions as the real change.
   ` + "`copy --job` needs `jobs` and `pods/log` instead of the last two. The Job itself has no permissions." + `
   ` + "To list the tenants of a single node, `copy` asks the agent with a token, also with `--job`." + `
   ` + "For a distributed Chroma, it needs `jobs` and `pods/log`. Without them, only `--all-tenants` fails." + `
-- ` + "`hibernate --wait`, `wake --wait`, `restart --wait`, `repair`, `compact`, `restore --wait` and `upgrade apply --wait`" + ` also need the permissions of ` + "`status`" + `.
+- ` + "`hibernate --wait`, `wake --wait`, `restart --wait`, `repair`, `compact`, `restore --wait` and `upgrade apply --wait`" +
+		` also need the permissions of ` + "`status`" + `.
 - ` + "`install` and `create`" + ` need permissions only with ` + "`--apply`" + `.
 
 The last table has the [API group](#api-groups) of each resource.

@@ -25,16 +25,32 @@ func TestExplain(t *testing.T) {
 		code   exit.Code
 		want   []string
 	}{
-		"Reason":     {reason: "A reason needs no cluster.", args: []string{"DowngradeChangesFormat"}, want: []string{"Downgrade refused", "kubectl chroma allow format-downgrade"}},
-		"LowerCase":  {reason: "Reasons are found in lower case too, if no object has the name.", state: "ready", args: []string{"downgrade"}, want: []string{"kubectl chroma allow downgrade"}},
-		"Unknown":    {reason: "An unknown reason is a usage error that names those near it.", args: []string{"PVCLoss"}, code: exit.Usage, want: []string{"PVCLost"}},
-		"Condition":  {reason: "The type of a condition has its reasons.", args: []string{"UpgradeBlocked"}, want: []string{"refuses or delays a change", "DowngradeChangesFormat"}},
+		"Reason": {
+			reason: "A reason needs no cluster.", args: []string{"DowngradeChangesFormat"}, want: []string{"Downgrade refused", "kubectl chroma allow format-downgrade"},
+		},
+		"LowerCase": {
+			reason: "Reasons are found in lower case too, if no object has the name.",
+			state:  "ready", args: []string{"downgrade"}, want: []string{"kubectl chroma allow downgrade"},
+		},
+		"Unknown": {reason: "An unknown reason is a usage error that names those near it.", args: []string{"PVCLoss"}, code: exit.Usage, want: []string{"PVCLost"}},
+		"Condition": {
+			reason: "The type of a condition has its reasons.", args: []string{"UpgradeBlocked"}, want: []string{"refuses or delays a change", "DowngradeChangesFormat"},
+		},
 		"Crossplane": {reason: "Users ask about Crossplane's conditions too.", args: []string{"Ready"}, want: []string{"Crossplane sets this condition"}},
-		"Both":       {reason: "Completed is a reason and the type of a condition.", args: []string{"Completed"}, want: []string{"exited with code 0", "deployed every ValdRelease"}},
-		"Object":     {reason: "The reasons that a Chroma has are explained with their messages.", state: "pvc-lost", args: []string{"demo"}, want: []string{"PVCLost", "    kubectl chroma volume accept demo -n default --new\n"}},
-		"Good":       {reason: "Conditions without a problem are one line.", state: "ready", args: []string{"demo"}, want: []string{"Good: "}},
-		"Fresh":      {reason: "A Chroma without conditions has nothing to explain.", state: "no-status", args: []string{"demo"}, code: exit.Error, want: []string{"no conditions", "kubectl describe chroma demo -n default"}},
-		"Empty":      {reason: "Nothing is neither a reason nor a name.", args: []string{""}, code: exit.Usage, want: []string{"name a reason"}},
+		"Both": {
+			reason: "Completed is a reason and the type of a condition.",
+			args:   []string{"Completed"}, want: []string{"exited with code 0", "deployed every ValdRelease"},
+		},
+		"Object": {
+			reason: "The reasons that a Chroma has are explained with their messages.",
+			state:  "pvc-lost", args: []string{"demo"}, want: []string{"PVCLost", "    kubectl chroma volume accept demo -n default --new\n"},
+		},
+		"Good": {reason: "Conditions without a problem are one line.", state: "ready", args: []string{"demo"}, want: []string{"Good: "}},
+		"Fresh": {
+			reason: "A Chroma without conditions has nothing to explain.",
+			state:  "no-status", args: []string{"demo"}, code: exit.Error, want: []string{"no conditions", "kubectl describe chroma demo -n default"},
+		},
+		"Empty": {reason: "Nothing is neither a reason nor a name.", args: []string{""}, code: exit.Usage, want: []string{"name a reason"}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -61,7 +77,8 @@ func TestFixesMatchMode(t *testing.T) {
 		objects := fixture.Load(t, state)
 		for _, object := range objects {
 			if object.GetKind() == "Chroma" {
-				_ = unstructured.SetNestedSlice(object.Object, []any{map[string]any{"type": "ServerReady", "status": "False", "reason": "CrashLoopBackOff", "message": "It exits."}}, "status", "conditions")
+				_ = unstructured.SetNestedSlice(object.Object,
+					[]any{map[string]any{"type": "ServerReady", "status": "False", "reason": "CrashLoopBackOff", "message": "It exits."}}, "status", "conditions")
 			}
 		}
 		got := fixture.Run(t, fixture.Serve(t, objects...), "", "explain", "demo", "-n", "default")
@@ -139,8 +156,10 @@ func TestExplainPrintsNoInternals(t *testing.T) {
 
 func TestExplainKnowsNamesInDocs(t *testing.T) {
 	// These look like reasons: kinds, values of fields, names in code, and errors of Chroma.
-	other := regexp.MustCompile(`^(Test|Benchmark|ReadWrite)|(Client|Config|Name|DocumentStore|(Connection|Forbidden|RateLimit|SizeExceeded)Error)$|^(VectorStore|LargeCollection|DaemonSet|StatefulSet|StorageClass|NodePort|LoadBalancer|` +
-		`GitOps|CompositeResourceDefinition|Vald(Operator)?Releases?|MemberLists?|IfNotPresent|CrossNamespacePodAffinity|OwnerReferencesPermissionEnforcement|RoleLedger|ColumnNotFound|NotFound)$`)
+	other := regexp.MustCompile(`^(Test|Benchmark|ReadWrite)|(Client|Config|Name|DocumentStore|(Connection|Forbidden|RateLimit|SizeExceeded)Error)$|` +
+		`^(VectorStore|LargeCollection|DaemonSet|StatefulSet|StorageClass|NodePort|LoadBalancer|` +
+		`GitOps|CompositeResourceDefinition|Vald(Operator)?Releases?|MemberLists?|IfNotPresent|CrossNamespacePodAffinity|` +
+		`OwnerReferencesPermissionEnforcement|RoleLedger|ColumnNotFound|NotFound)$`)
 	names := regexp.MustCompile("(?m)(?:`|^#+ |alert: )([A-Z]+[a-z]+(?:[A-Z][a-z]+)+)(?:`|$)")
 	pages, err := filepath.Glob(docs + "/../*/*.md")
 	if err != nil || len(pages) == 0 {

@@ -25,7 +25,9 @@ func TestCommandsEndInTime(t *testing.T) {
 		"Forbidden": {reason: "A missing permission names verb and resource.", fault: fixture.Forbid("/"), patience: "1m", code: exit.Error, want: "cannot"},
 		"Broken":    {reason: "The server's own words are told.", fault: fixture.Break("/"), patience: "1m", code: exit.Error, want: "etcd has no leader"},
 		"Cut":       {reason: "A connection that breaks is told at once.", fault: fixture.Cut("/"), patience: "1m", code: exit.Error, want: "the connection broke"},
-		"Hangs":     {reason: "The API server does not answer in time.", fault: fixture.Hang("/"), patience: "100ms", code: exit.TimedOut, want: "no answer within 100ms"},
+		"Hangs": {
+			reason: "The API server does not answer in time.", fault: fixture.Hang("/"), patience: "100ms", code: exit.TimedOut, want: "no answer within 100ms",
+		},
 	}
 	invocations := fixture.Invocations()
 	invocations["port-forward"] = fixture.Invocation{State: "ready", Command: "port-forward", Args: []string{"port-forward", "demo", "--port", "0"}}

@@ -58,20 +58,33 @@ func TestFilesOfUsers(t *testing.T) {
 		}},
 		{command: "lint -f -", stdin: plain + plain, want: []string{"warning: standard input:6: PartIgnored: kind: line 6 repeats this key of line 2"}},
 		{command: "lint -f -", stdin: strings.Replace(plain, "Chroma", "chroma", 1), code: exit.Refused, want: []string{"has no kind chroma"}},
-		{command: "lint -f -", stdin: plain + "---\napiVersion: v1\nkind: Secret\nmetadata: {name: a, namespace: b}\nstringData: {pin: 4711}\n", code: exit.Refused, want: []string{"Secret b/a: InvalidObject: .stringData.pin: expected string" + quotes}},
+		{
+			command: "lint -f -", stdin: plain + "---\napiVersion: v1\nkind: Secret\nmetadata: {name: a, namespace: b}\nstringData: {pin: 4711}\n",
+			code: exit.Refused, want: []string{"Secret b/a: InvalidObject: .stringData.pin: expected string" + quotes},
+		},
 		{command: "lint -f - -f ../render/inputs/composition-other.yaml", stdin: plain, want: []string{fine}},
-		{command: "lint -f - -f ../render/inputs/pvc.yaml", stdin: head + "spec: {image: 'docker.io/chromadb/chroma:1.5.8', storage: {size: 10Gi}}\n", code: exit.Refused, want: []string{"Downgrade"}},
+		{
+			command: "lint -f - -f ../render/inputs/pvc.yaml", stdin: head + "spec: {image: 'docker.io/chromadb/chroma:1.5.8', storage: {size: 10Gi}}\n",
+			code: exit.Refused, want: []string{"Downgrade"},
+		},
 		{command: "lint -f get-with-objects.yaml", want: []string{unlimited}},
 		{command: "lint -f -", stdin: exported, want: []string{unlimited}},
-		{command: "lint -f -", stdin: plain + "---\napiVersion: v1\nkind: Pod\nmetadata: {name: a}\nspec:\n---\napiVersion: v1\nkind: PersistentVolumeClaim\nmetadata: {name: demo-1}\nspec:\n", code: exit.Refused, want: []string{"spec.resources.requests.storage"}},
+		{
+			command: "lint -f -", stdin: plain + "---\napiVersion: v1\nkind: Pod\nmetadata: {name: a}\nspec:\n---\napiVersion: v1\nkind: PersistentVolumeClaim\n" +
+				"metadata: {name: demo-1}\nspec:\n", code: exit.Refused, want: []string{"spec.resources.requests.storage"},
+		},
 		{command: "render -f namespace-number.yaml", code: exit.Refused, want: []string{"metadata.namespace: must be a string"}},
 		{command: "render -f get-with-status.yaml -o name", want: []string{"pod/demo-1"}},
 		{command: "render -f access.yaml", want: []string{"image: " + workload.ReleaseImage, "--tokens=", "secretName: demo-tokens", "secretName: demo-tls"}},
 		{command: "render -f backup.yaml", want: []string{"kind: CronJob", "image: " + workload.ReleaseImage}},
-		{command: "render -f - -o name", stdin: distributed + "---\n" + strings.Replace(distributed, "name: dist", "name: rival", 1), code: exit.Unhealthy, want: []string{"DistributedNamespaceTaken"}},
+		{
+			command: "render -f - -o name", stdin: distributed + "---\n" + strings.Replace(distributed, "name: dist", "name: rival", 1),
+			code: exit.Unhealthy, want: []string{"DistributedNamespaceTaken"},
+		},
 		{
 			command: "render -f - -o name", code: exit.Unhealthy, want: []string{"does not become ready"},
-			stdin: plain + "---\n" + strings.Replace(plain, "demo", "second", 1) + "---\napiVersion: v1\nkind: ResourceQuota\nmetadata: {name: a}\nspec: {hard: {pods: '1'}}\n",
+			stdin: plain + "---\n" + strings.Replace(plain, "demo", "second",
+				1) + "---\napiVersion: v1\nkind: ResourceQuota\nmetadata: {name: a}\nspec: {hard: {pods: '1'}}\n",
 		},
 	}
 	for _, tc := range cases {

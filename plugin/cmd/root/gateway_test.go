@@ -64,10 +64,16 @@ func TestCommandsSayWhetherRequestsWait(t *testing.T) {
 		"LongCompact": {change: large, args: compact, want: "for up to 60s, and the restart takes longer, so some fail"},
 		"LongRepair":  {change: large, args: []string{"repair", "demo", "--dry-run", "client"}, want: "so some fail"},
 		"NewerSpec":   {change: withField("Chroma", "demo", "10m", "spec", "gateway", "holdTimeout"), args: compact, want: waits},
-		"NoReadyPod":  {change: withField("Deployment", "demo-gateway", nil, "status", "readyReplicas"), args: compact, want: "Requests fail, because no Pod of the gateway is ready"},
-		"NotInUse":    {change: withField("Service", "demo-rw", "server", "spec", "selector", "app.kubernetes.io/component"), args: compact, want: "does not lead to the gateway yet"},
-		"Removed":     {change: withField("Chroma", "demo", nil, "spec", "gateway"), args: compact, want: "the gateway is being removed"},
-		"Deleted":     {change: func(s *fixture.Server) { s.Edit("Deployment", "demo-gateway", nil) }, args: compact, want: "is missing, or cannot be read"},
+		"NoReadyPod": {
+			change: withField("Deployment", "demo-gateway", nil, "status", "readyReplicas"), args: compact,
+			want: "Requests fail, because no Pod of the gateway is ready",
+		},
+		"NotInUse": {
+			change: withField("Service", "demo-rw", "server", "spec", "selector", "app.kubernetes.io/component"),
+			args:   compact, want: "does not lead to the gateway yet",
+		},
+		"Removed": {change: withField("Chroma", "demo", nil, "spec", "gateway"), args: compact, want: "the gateway is being removed"},
+		"Deleted": {change: func(s *fixture.Server) { s.Edit("Deployment", "demo-gateway", nil) }, args: compact, want: "is missing, or cannot be read"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -87,7 +93,8 @@ func TestCommandsSayWhetherRequestsWait(t *testing.T) {
 func TestPlanComparesDowntimeWithHoldTimeout(t *testing.T) {
 	skip.Below(t, level.Merge)
 	for state, want := range map[string]v1.ClientOutcome{"ready": v1.ClientsFail, "gateway": v1.ClientsWait, "gateway-impatient": v1.ClientsTimeOut} {
-		got, plan := fixture.Run(t, fixture.Serve(t, fixture.Load(t, state)...), "", "upgrade", "plan", "demo", "--image", "1.5.10", "-n", "default", "-o", "json"), v1.UpgradePlan{}
+		got, plan := fixture.Run(t, fixture.Serve(t, fixture.Load(t, state)...), "", "upgrade", "plan", "demo",
+			"--image", "1.5.10", "-n", "default", "-o", "json"), v1.UpgradePlan{}
 		if err := json.Unmarshal([]byte(got.Out), &plan); err != nil || plan.Clients == nil || plan.Clients.Outcome != want {
 			t.Errorf("%s: want %s, got:\n%s", state, want, got)
 		}
@@ -112,10 +119,12 @@ func TestCheckOfGateway(t *testing.T) {
 		"Forbidden":  {reason: "The user may not reach Pods.", endpoints: pods, fault: fixture.Forbid("/pods/http:"), want: "passed passed skipped skipped passed"},
 		"Unlisted":   {reason: "The user may not list endpoints.", fault: fixture.Forbid("/endpointslices"), want: "passed skipped passed passed passed"},
 		"Unready": {
-			reason: "A Pod gets no clients.", endpoints: pods[1:], change: withField("Pod", pods[0], nil, "status", "conditions"), want: "passed passed warning passed passed",
+			reason:    "A Pod gets no clients.",
+			endpoints: pods[1:], change: withField("Pod", pods[0], nil, "status", "conditions"), want: "passed passed warning passed passed",
 		},
 		"NoServer": {
-			reason: "The gateway would hold each request.", endpoints: pods, change: withField("Pod", "demo-1", nil, "status", "conditions"), fault: fixture.Hang("/proxy/"),
+			reason:    "The gateway would hold each request.",
+			endpoints: pods, change: withField("Pod", "demo-1", nil, "status", "conditions"), fault: fixture.Hang("/proxy/"),
 			want: "passed passed skipped skipped skipped",
 		},
 	}
@@ -162,7 +171,9 @@ func TestReportHasGateway(t *testing.T) {
 	server := fixture.Serve(t, fixture.Load(t, "gateway")...)
 	server.Fault = shortLog
 	files := reported(t, server)
-	want := []string{"objects/deployment-demo-gateway.yaml", "objects/poddisruptionbudget-demo-gateway.yaml", "objects/service-demo-server.yaml", "logs/demo-1.chroma.log"}
+	want := []string{
+		"objects/deployment-demo-gateway.yaml", "objects/poddisruptionbudget-demo-gateway.yaml", "objects/service-demo-server.yaml", "logs/demo-1.chroma.log",
+	}
 	for _, pod := range gatewayPods(t) {
 		want = append(want, fmt.Sprintf("objects/pod-%s.yaml", pod), fmt.Sprintf("logs/%s.log", pod))
 	}

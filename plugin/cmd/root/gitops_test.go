@@ -50,7 +50,8 @@ func TestConflictComesBeforeAnyWrite(t *testing.T) {
 		if got.Code != exit.Refused || !strings.Contains(got.Err, "--force-conflicts") || len(server.Changes()) > 0 {
 			t.Errorf("%s: want a refusal, got %v and:\n%s", line, server.Changes(), got)
 		}
-		if got := fixture.Run(t, server, "", strings.Fields(line+" -n default --force-conflicts --dry-run client")...); !strings.Contains(got.Err, "note: kustomize-controller will undo") {
+		if got := fixture.Run(t, server, "", strings.Fields(line+" -n default --force-conflicts --dry-run client")...); !strings.Contains(got.Err,
+			"note: kustomize-controller will undo") {
 			t.Errorf("%s with the advised flag: want a note, got:\n%s", line, got)
 		}
 	}

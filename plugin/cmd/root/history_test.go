@@ -21,7 +21,9 @@ import (
 // written are the writes of one second, some time before the commands run.
 func written(ago time.Duration, collection string, added, changed, deleted int64) report.Activity {
 	at := fixture.Now().Add(-ago)
-	return report.Activity{Tenant: "default_tenant", Database: "default_database", Collection: collection, First: at, Last: at, Added: added, Changed: changed, Deleted: deleted}
+	return report.Activity{
+		Tenant: "default_tenant", Database: "default_database", Collection: collection, First: at, Last: at, Added: added, Changed: changed, Deleted: deleted,
+	}
 }
 
 // counting answers like an agent whose log has these writes, oldest first.
@@ -85,7 +87,8 @@ func TestHistory(t *testing.T) {
 	later.First, later.Last = hostile.First.Add(time.Second), hostile.First.Add(time.Second)
 	cases := map[string]fixture.Change{
 		"Deletion": {
-			Reason: "--at includes its second, so the command has the second before.", Args: args(), Fault: counting(load, written(2*time.Hour, "films", 5, 3, 1), mistake),
+			Reason: "--at includes its second, so the command has the second before.",
+			Args:   args(), Fault: counting(load, written(2*time.Hour, "films", 5, 3, 1), mistake),
 			Want: "kubectl chroma restore --of demo --at 2026-01-01T00:39:59Z --name demo-restored -n default",
 		},
 		"Busy": {
@@ -93,19 +96,31 @@ func TestHistory(t *testing.T) {
 			Want: "restore --of demo --at 2025-12-31T19:56:42Z",
 		},
 		"AcrossRows": {
-			Reason: "The job began in the interval before.", Args: args("--interval", "1m"), Want: "The deletion of 10,010 records of books began at 2026-01-01T00:39:58Z",
+			Reason: "The job began in the interval before.",
+			Args:   args("--interval", "1m"), Want: "The deletion of 10,010 records of books began at 2026-01-01T00:39:58Z",
 			Fault: counting(written(time.Hour, "books", 0, 0, 50), written(20*time.Minute+2*time.Second, "books", 0, 0, 10), mistake),
 		},
-		"OnlyChanges": {Reason: "A job can overwrite records too.", Args: args(), Fault: counting(load, written(time.Hour, "books", 0, 500, 0), written(time.Minute, "books", 1, 0, 0)), Want: "--at 2025-12-31T23:59:59Z --name"},
+		"OnlyChanges": {
+			Reason: "A job can overwrite records too.",
+			Args:   args(), Fault: counting(load, written(time.Hour, "books", 0, 500, 0), written(time.Minute, "books", 1, 0, 0)),
+			Want: "--at 2025-12-31T23:59:59Z --name",
+		},
 		"Filtered": {
 			Reason: "Times can have an offset, or be a duration.", Args: args("--since", "2026-01-01T01:00:00+01:00", "--until", "10m", "--collection", "books"),
-			Fault: counting(load, written(30*time.Minute, "films", 1, 0, 0), mistake, written(time.Minute, "books", 1, 0, 0)), Want: "from 2026-01-01T00:00:00Z to 2026-01-01T00:50:00Z",
+			Fault: counting(load, written(30*time.Minute, "films", 1, 0, 0), mistake, written(time.Minute, "books", 1, 0, 0)),
+			Want:  "from 2026-01-01T00:00:00Z to 2026-01-01T00:50:00Z",
 		},
-		"FirstSecond": {Reason: "No command may name a second before the history.", Args: args(), Fault: counting(written(48*time.Hour, "books", 0, 0, 5)), Want: "The history lacks the second before"},
-		"JSON":        {Reason: "Each row has its command.", Args: args("-o", "json"), Fault: counting(load, mistake), Want: `"restore": "kubectl chroma restore --of demo --at 2025-12-30T18:59:59Z`},
-		"Quiet":       {Reason: "There are no writes.", Args: args(), Fault: counting(), Want: "No writes were found"},
-		"QuietYAML":   {Reason: "A script gets an empty list.", Args: args("-o", "yaml"), Fault: counting(), Want: "items: []"},
-		"Names":       {Reason: "Names of users do not control the terminal.", Args: args(), Fault: counting(hostile, later), Want: `"shop\u202e"`},
+		"FirstSecond": {
+			Reason: "No command may name a second before the history.",
+			Args:   args(), Fault: counting(written(48*time.Hour, "books", 0, 0, 5)), Want: "The history lacks the second before",
+		},
+		"JSON": {
+			Reason: "Each row has its command.",
+			Args:   args("-o", "json"), Fault: counting(load, mistake), Want: `"restore": "kubectl chroma restore --of demo --at 2025-12-30T18:59:59Z`,
+		},
+		"Quiet":     {Reason: "There are no writes.", Args: args(), Fault: counting(), Want: "No writes were found"},
+		"QuietYAML": {Reason: "A script gets an empty list.", Args: args("-o", "yaml"), Fault: counting(), Want: "items: []"},
+		"Names":     {Reason: "Names of users do not control the terminal.", Args: args(), Fault: counting(hostile, later), Want: `"shop\u202e"`},
 		"NoBackup": {
 			Reason: "Only a backup can be restored.", State: "ready", Args: args(), Fault: counting(mistake), Want: "has no spec.backup",
 			Before: func(s *fixture.Server) {
@@ -115,7 +130,8 @@ func TestHistory(t *testing.T) {
 			},
 		},
 		"Slow": {
-			Reason: "The count takes longer than a request may.", Args: args("--request-timeout", "3s"), Want: "0s      waiting for another count to end\n2s      counting the writes of collection 2 of 3",
+			Reason: "The count takes longer than a request may.",
+			Args:   args("--request-timeout", "3s"), Want: "0s      waiting for another count to end\n2s      counting the writes of collection 2 of 3",
 			Fault: answeringHistory(func(w http.ResponseWriter, r *http.Request) {
 				for second := range 40 {
 					_ = json.NewEncoder(w).Encode(history.Line{Progress: &history.Progress{Waiting: second < 2, Done: 1, Total: 3}})
@@ -125,11 +141,18 @@ func TestHistory(t *testing.T) {
 				counting(mistake)(w, r)
 			}),
 		},
-		"Truncated": {Reason: "A part of the counts could hide the mistake.", Args: args(), Fault: lines(`{"activity":{"collection":"books","added":1}}` + "\n"), Code: exit.Error, Want: "ended before the count was complete"},
-		"Fails":     {Reason: "The last line has the error.", Args: args(), Fault: lines(`{"end":{"error":"too many intervals have writes"}}`), Code: exit.Error, Want: "too many intervals"},
-		"Silent":    {Reason: "The agent sends nothing.", Args: args("--request-timeout", "3s"), Fault: fixture.Hang("/proxy/history"), Code: exit.TimedOut},
+		"Truncated": {
+			Reason: "A part of the counts could hide the mistake.",
+			Args:   args(), Fault: lines(`{"activity":{"collection":"books","added":1}}` + "\n"), Code: exit.Error, Want: "ended before the count was complete",
+		},
+		"Fails": {
+			Reason: "The last line has the error.",
+			Args:   args(), Fault: lines(`{"end":{"error":"too many intervals have writes"}}`), Code: exit.Error, Want: "too many intervals",
+		},
+		"Silent": {Reason: "The agent sends nothing.", Args: args("--request-timeout", "3s"), Fault: fixture.Hang("/proxy/history"), Code: exit.TimedOut},
 		"OlderAgent": {
-			Reason: "The agent lacks the route.", Before: func(*fixture.Server) {}, Args: args(), Fault: answeringHistory(http.NotFound), Code: exit.Unhealthy, Want: "is too old",
+			Reason: "The agent lacks the route.",
+			Before: func(*fixture.Server) {}, Args: args(), Fault: answeringHistory(http.NotFound), Code: exit.Unhealthy, Want: "is too old",
 		},
 		"NoHistory": {
 			Reason: "The agent says why.", Before: func(s *fixture.Server) { s.Agent.NotCompacted = "The agent does not keep the log." }, Args: args(),
@@ -163,9 +186,13 @@ func TestHistorySendsOnlyDerivedToken(t *testing.T) {
 		code             exit.Code
 		want             string
 	}{
-		"Token":     {reason: "The agent knows the token.", inSecret: token, want: "No writes were found"},
-		"Rotated":   {reason: "The kubelet has not updated the agent's files yet.", inSecret: token + "0", code: exit.Error, want: "refuses the token from Secret demo-tokens"},
-		"Forbidden": {reason: "The user may not read the Secret.", inSecret: token, fault: fixture.Forbid("/secrets/"), code: exit.Error, want: "its history needs a token"},
+		"Token": {reason: "The agent knows the token.", inSecret: token, want: "No writes were found"},
+		"Rotated": {
+			reason: "The kubelet has not updated the agent's files yet.", inSecret: token + "0", code: exit.Error, want: "refuses the token from Secret demo-tokens",
+		},
+		"Forbidden": {
+			reason: "The user may not read the Secret.", inSecret: token, fault: fixture.Forbid("/secrets/"), code: exit.Error, want: "its history needs a token",
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -48,7 +48,9 @@ func TestShowHasRunningImageAndStart(t *testing.T) {
 func TestShowHasVersionRecordOfVolume(t *testing.T) {
 	server := fixture.Serve(t, fixture.Load(t, "incident")...)
 	server.Edit("Chroma", "demo", func(u *unstructured.Unstructured) {
-		volume := map[string]any{"state": "Intact", "versions": map[string]any{"chroma": "1.5.9", "vecturadb": "1.0.0-preview.3"}, "lastProduct": "chroma", "lastVersion": "1.5.8"}
+		volume := map[string]any{
+			"state": "Intact", "versions": map[string]any{"chroma": "1.5.9", "vecturadb": "1.0.0-preview.3"}, "lastProduct": "chroma", "lastVersion": "1.5.8",
+		}
 		_ = unstructured.SetNestedField(u.Object, volume, "status", "volume")
 	})
 	for format, want := range map[string]string{
@@ -72,7 +74,10 @@ func TestDeclare(t *testing.T) {
 		"NoVersion":   {Reason: "A version is needed.", State: "incident", Args: args(), Code: exit.Usage},
 		"NotAVersion": {Reason: "A tag without a version is refused.", State: "incident", Args: args("--version", "latest", "--yes"), Code: exit.Refused},
 		"NoIncident":  {Reason: "Without an incident there is nothing to declare.", State: "ready", Args: args("--version", "1.5.9", "--yes"), Code: exit.Refused},
-		"Notes":       {Reason: "The command prints what it could not read before it asks.", State: "incident", Args: args("--version", "1.5.9", "--yes"), Fault: fixture.Forbid("/compositionrevisions/"), Writes: 1},
+		"Notes": {
+			Reason: "The command prints what it could not read before it asks.",
+			State:  "incident", Args: args("--version", "1.5.9", "--yes"), Fault: fixture.Forbid("/compositionrevisions/"), Writes: 1,
+		},
 		"NotAsked":    {Reason: "Without a terminal, --yes is required.", State: "incident", Args: args("--version", "1.5.9"), Code: exit.Usage},
 		"Client":      {Reason: "A client-side dry run prints the change.", State: "incident", Args: args("--version", "1.5.9", "--dry-run", "client")},
 		"Server":      {Reason: "The API server checks a server-side dry run.", State: "incident", Args: args("--version", "1.5.9", "--dry-run", "server")},

@@ -67,22 +67,73 @@ func TestInstallPrints(t *testing.T) {
 		// whole output in a golden file.
 		whole bool
 	}{
-		"NoVersion":          {reason: "Without a version, the command prints what a package cannot contain.", want: []string{"kind: ClusterRole", "kind: ValidatingAdmissionPolicy", "kind: ClusterProviderConfig", "memberlists.chroma.cluster"}, not: "pkg.crossplane.io/v1\n"},
-		"Package":            {reason: "With a version the package is among it.", args: []string{"--version", "v0.1.0"}, whole: true, want: []string{"package: ghcr.io/function-chroma/configuration-chroma:v0.1.0"}},
-		"Function":           {reason: "Crossplane does not upgrade the function with the Configuration.", args: []string{"--version", "v0.1.0"}, want: []string{"name: function-chroma-function-chroma\n", "package: ghcr.io/function-chroma/function-chroma:v0.1.0"}},
-		"Secret":             {reason: "Crossplane needs the Secret of a private registry.", args: []string{"--version", "v0.1.0", "--pull-secret", "registry"}, want: []string{`packagePullSecrets: [{"name":"registry"}]`}},
-		"Input":              {reason: "Settings need no copy of a Composition.", args: []string{"--input", "-"}, stdin: "agent: {pullSecrets: [registry]}", want: []string{`value: "{\"agent\":{\"pullSecrets\":[\"registry\"]}}"`}},
-		"BadInput":           {reason: "The function would not start.", args: []string{"--input", "-"}, stdin: "agent: {mode: Maybe}", code: exit.Usage, want: []string{"agent.mode: Unsupported value"}, not: "kind:"},
-		"TwoDocuments":       {reason: "The second one would be lost.", args: []string{"--input", "-"}, stdin: "agent: {}\n---\nimages: {}", code: exit.Usage, want: []string{"several YAML documents"}},
-		"AgentAboveLimit":    {reason: "The API server would refuse each Pod with the agent.", args: []string{"--input", "-"}, stdin: "agent: {resources: {requests: {memory: 1Gi}, limits: {memory: 64Mi}}}", code: exit.Usage, want: []string{"agent.resources.requests.memory is 1Gi"}},
-		"DefaultNotAllowed":  {reason: "No Chroma without an image would start.", args: []string{"--input", "-"}, stdin: "images: {default: example.org/chroma:1.5.9}", code: exit.Usage, want: []string{"ImageNotAllowed", "images.allowed"}},
-		"PasswordInImage":    {reason: "No output has a secret.", args: []string{"--input", "-"}, stdin: "images: {default: 'https://u:SECRET@example.org/chroma:1.5.9'}", code: exit.Usage, want: []string{"images.default is no image"}, not: "SECRET"},
-		"PasswordInRegistry": {reason: "No output has a secret.", args: []string{"--registry", "u:SECRET@example.org/team"}, code: exit.Usage, want: []string{"pull secret"}, not: "SECRET"},
-		"PasswordAsSecret":   {reason: "No output has a secret.", args: []string{"--pull-secret", "user:SECRET"}, code: exit.Usage, want: []string{"pull secret 1 is not the name"}, not: "SECRET"},
-		"NoInput":            {reason: "The error names the file.", args: []string{"--input", "missing.yaml"}, code: exit.Usage, want: []string{"cannot read --input missing.yaml"}},
-		"Claims":             {reason: "Clusters with claims have a package of their own.", args: []string{"--version", "v0.1.0", "--claims"}, want: []string{"configuration-chroma-claims:v0.1.0"}},
-		"Namespace":          {reason: "Crossplane can run elsewhere.", args: []string{"--crossplane-namespace", "platform"}, want: []string{"namespace: platform"}, not: "crossplane-system"},
-		"Registry":           {reason: "Packages can come from a mirror.", args: []string{"--registry", "registry.example.org/mirror", "--version", "v0.1.0"}, want: []string{"registry.example.org/mirror/configuration-chroma:v0.1.0"}},
+		"NoVersion": {
+			reason: "Without a version, the command prints what a package cannot contain.",
+			want:   []string{"kind: ClusterRole", "kind: ValidatingAdmissionPolicy", "kind: ClusterProviderConfig", "memberlists.chroma.cluster"},
+			not:    "pkg.crossplane.io/v1\n",
+		},
+		"Package": {
+			reason: "With a version the package is among it.",
+			args:   []string{"--version", "v0.1.0"}, whole: true, want: []string{"package: ghcr.io/function-chroma/configuration-chroma:v0.1.0"},
+		},
+		"Function": {
+			reason: "Crossplane does not upgrade the function with the Configuration.",
+			args:   []string{"--version", "v0.1.0"}, want: []string{
+				"name: function-chroma-function-chroma\n", "package: ghcr.io/function-chroma/function-chroma:v0.1.0",
+			},
+		},
+		"Secret": {
+			reason: "Crossplane needs the Secret of a private registry.",
+			args:   []string{"--version", "v0.1.0", "--pull-secret", "registry"}, want: []string{`packagePullSecrets: [{"name":"registry"}]`},
+		},
+		"Input": {
+			reason: "Settings need no copy of a Composition.",
+			args:   []string{"--input", "-"}, stdin: "agent: {pullSecrets: [registry]}", want: []string{`value: "{\"agent\":{\"pullSecrets\":[\"registry\"]}}"`},
+		},
+		"BadInput": {
+			reason: "The function would not start.",
+			args:   []string{"--input", "-"}, stdin: "agent: {mode: Maybe}", code: exit.Usage, want: []string{"agent.mode: Unsupported value"}, not: "kind:",
+		},
+		"TwoDocuments": {
+			reason: "The second one would be lost.",
+			args:   []string{"--input", "-"}, stdin: "agent: {}\n---\nimages: {}", code: exit.Usage, want: []string{"several YAML documents"},
+		},
+		"AgentAboveLimit": {
+			reason: "The API server would refuse each Pod with the agent.",
+			args:   []string{"--input", "-"}, stdin: "agent: {resources: {requests: {memory: 1Gi}, limits: {memory: 64Mi}}}",
+			code: exit.Usage, want: []string{"agent.resources.requests.memory is 1Gi"},
+		},
+		"DefaultNotAllowed": {
+			reason: "No Chroma without an image would start.",
+			args:   []string{"--input", "-"}, stdin: "images: {default: example.org/chroma:1.5.9}",
+			code: exit.Usage, want: []string{"ImageNotAllowed", "images.allowed"},
+		},
+		"PasswordInImage": {
+			reason: "No output has a secret.", args: []string{"--input", "-"}, stdin: "images: {default: 'https://u:SECRET@example.org/chroma:1.5.9'}",
+			code: exit.Usage, want: []string{"images.default is no image"}, not: "SECRET",
+		},
+		"PasswordInRegistry": {
+			reason: "No output has a secret.", args: []string{"--registry", "u:SECRET@example.org/team"}, code: exit.Usage, want: []string{"pull secret"}, not: "SECRET",
+		},
+		"PasswordAsSecret": {
+			reason: "No output has a secret.",
+			args:   []string{"--pull-secret", "user:SECRET"}, code: exit.Usage, want: []string{"pull secret 1 is not the name"}, not: "SECRET",
+		},
+		"NoInput": {
+			reason: "The error names the file.", args: []string{"--input", "missing.yaml"}, code: exit.Usage, want: []string{"cannot read --input missing.yaml"},
+		},
+		"Claims": {
+			reason: "Clusters with claims have a package of their own.",
+			args:   []string{"--version", "v0.1.0", "--claims"}, want: []string{"configuration-chroma-claims:v0.1.0"},
+		},
+		"Namespace": {
+			reason: "Crossplane can run elsewhere.",
+			args:   []string{"--crossplane-namespace", "platform"}, want: []string{"namespace: platform"}, not: "crossplane-system",
+		},
+		"Registry": {
+			reason: "Packages can come from a mirror.", args: []string{"--registry", "registry.example.org/mirror", "--version", "v0.1.0"},
+			want: []string{"registry.example.org/mirror/configuration-chroma:v0.1.0"},
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -113,8 +164,14 @@ func TestInstallApplies(t *testing.T) {
 		// writes that reach the API server without a dry run.
 		writes bool
 	}{
-		"Yes":      {reason: "--yes applies all objects. Cluster-scoped objects are printed without a namespace.", args: append(apply, "--yes"), want: "clusterrole function-chroma:crossplane applied", writes: true},
-		"NotAsked": {reason: "Permissions and policies affect the whole cluster, so the user has to confirm them.", args: apply, code: exit.Usage, want: "validatingadmissionpolicy chroma-retain"},
+		"Yes": {
+			reason: "--yes applies all objects. Cluster-scoped objects are printed without a namespace.",
+			args:   append(apply, "--yes"), want: "clusterrole function-chroma:crossplane applied", writes: true,
+		},
+		"NotAsked": {
+			reason: "Permissions and policies affect the whole cluster, so the user has to confirm them.",
+			args:   apply, code: exit.Usage, want: "validatingadmissionpolicy chroma-retain",
+		},
 		"NoKind": {
 			reason: "The command reports refused objects, and applies the others.", args: append(apply, "--yes"),
 			fault: fixture.Forbid("/clusterproviderconfigs"), code: exit.Error, want: "cannot apply ClusterProviderConfig",
@@ -123,9 +180,12 @@ func TestInstallApplies(t *testing.T) {
 			reason: "The function needs the ClusterProviderConfig, also if another object is refused.", args: append(apply, "--yes"),
 			fault: fixture.Forbid("/networkpolicies"), code: exit.Error, want: "cannot apply NetworkPolicy", writes: true,
 		},
-		"Client":  {reason: "A dry run of the client asks nothing and writes nothing.", args: append(apply, "--dry-run", "client"), want: "would be applied"},
-		"Server":  {reason: "A server-side dry run changes nothing.", args: append(apply, "--dry-run", "server"), want: "applied (server dry run)"},
-		"NoApply": {reason: "A dry run of printing is a mistake that is told.", args: []string{"install", "--dry-run", "server"}, code: exit.Usage, want: "--dry-run needs --apply"},
+		"Client": {reason: "A dry run of the client asks nothing and writes nothing.", args: append(apply, "--dry-run", "client"), want: "would be applied"},
+		"Server": {reason: "A server-side dry run changes nothing.", args: append(apply, "--dry-run", "server"), want: "applied (server dry run)"},
+		"NoApply": {
+			reason: "A dry run of printing is a mistake that is told.",
+			args:   []string{"install", "--dry-run", "server"}, code: exit.Usage, want: "--dry-run needs --apply",
+		},
 	}
 	printed := map[string]bool{}
 	for text := range strings.SplitSeq(fixture.Run(t, nil, "", "install", "--version", "v0.1.0").Out, "---\n") {
@@ -203,13 +263,24 @@ func TestInstallWaits(t *testing.T) {
 		code     exit.Code
 		want     string
 	}{
-		"NewKind":      {"One run is enough, although the provider defines the last kind.", healthy, unknown("clusterproviderconfigs", 5), nil, exit.Fine, "waiting for the kind ClusterProviderConfig\n0s      function-chroma v0.1.0 is ready"},
-		"NoObjects":    {"Without Objects, no Chroma gets a PVC.", healthy, unknown("objects", -1), nil, exit.TimedOut, "timed out waiting for the kind Object"},
-		"Upgrade":      {"The previous version is healthy.", healthyPackages("v0.0.1"), nil, nil, exit.TimedOut, "timed out waiting for Function function-chroma-function-chroma, Configuration"},
-		"NoPull":       {"Crossplane knows the cause.", unpulled, nil, nil, exit.TimedOut, "timed out waiting for Function function-chroma-function-chroma (UNAUTHORIZED)"},
-		"NoProvider":   {"The provider writes the PVCs.", healthy[:2], nil, nil, exit.TimedOut, "timed out waiting for provider-kubernetes"},
-		"NoWait":       {"A script can wait itself.", nil, unknown("clusterproviderconfigs", -1), []string{"--wait=false"}, exit.Error, "Run the command again"},
-		"DryRun":       {"A dry run installs no provider.", nil, unknown("clusterproviderconfigs", -1), []string{"--dry-run=server"}, exit.Fine, "would be applied when provider-kubernetes runs"},
+		"NewKind": {
+			"One run is enough, although the provider defines the last kind.", healthy, unknown("clusterproviderconfigs", 5), nil,
+			exit.Fine, "waiting for the kind ClusterProviderConfig\n0s      function-chroma v0.1.0 is ready",
+		},
+		"NoObjects": {"Without Objects, no Chroma gets a PVC.", healthy, unknown("objects", -1), nil, exit.TimedOut, "timed out waiting for the kind Object"},
+		"Upgrade": {
+			"The previous version is healthy.", healthyPackages("v0.0.1"), nil, nil, exit.TimedOut,
+			"timed out waiting for Function function-chroma-function-chroma, Configuration",
+		},
+		"NoPull": {
+			"Crossplane knows the cause.", unpulled, nil, nil, exit.TimedOut, "timed out waiting for Function function-chroma-function-chroma (UNAUTHORIZED)",
+		},
+		"NoProvider": {"The provider writes the PVCs.", healthy[:2], nil, nil, exit.TimedOut, "timed out waiting for provider-kubernetes"},
+		"NoWait":     {"A script can wait itself.", nil, unknown("clusterproviderconfigs", -1), []string{"--wait=false"}, exit.Error, "Run the command again"},
+		"DryRun": {
+			"A dry run installs no provider.", nil, unknown("clusterproviderconfigs", -1), []string{"--dry-run=server"},
+			exit.Fine, "would be applied when provider-kubernetes runs",
+		},
 		"NoCrossplane": {"To wait would not help.", nil, unknown("pkg.crossplane.io", -1), nil, exit.Error, "needs Crossplane 2.3"},
 	}
 	for name, tc := range cases {

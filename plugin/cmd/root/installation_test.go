@@ -76,8 +76,10 @@ func TestCheckCluster(t *testing.T) {
 			before: setField("Deployment", "crossplane", "1.20.0", "metadata", "labels", "app.kubernetes.io/version"),
 			failed: []string{"Crossplane"}, advice: "1.20.0 is too old",
 		},
-		"CrossplaneDown": {before: setField("Deployment", "crossplane", int64(0), "status", "availableReplicas"), failed: []string{"Crossplane"}, advice: "describe pods -n platform"},
-		"NoClass":        {absent: "StorageClass", failed: []string{"StorageClass"}, advice: "Install a storage driver"},
+		"CrossplaneDown": {
+			before: setField("Deployment", "crossplane", int64(0), "status", "availableReplicas"), failed: []string{"Crossplane"}, advice: "describe pods -n platform",
+		},
+		"NoClass": {absent: "StorageClass", failed: []string{"StorageClass"}, advice: "Install a storage driver"},
 		"NoDefault": {
 			before: setField("StorageClass", "standard", map[string]any{}, "metadata", "annotations"),
 			failed: []string{"StorageClass"}, advice: "kubectl annotate --overwrite storageclass standard",
@@ -86,13 +88,18 @@ func TestCheckCluster(t *testing.T) {
 			before: setField("CustomResourceDefinition", "chromas.chroma.chromadotnet.org", []any{}, "metadata", "ownerReferences"),
 			failed: []string{"Other operators"}, advice: "moving.md",
 		},
-		"NotInstalled":     {absent: "Function", failed: []string{"Function"}, advice: "kubectl chroma install --registry"},
-		"NoConfiguration":  {absent: "Configuration", fault: without("/chromas/"), failed: []string{"Configuration", "Definitions"}, advice: "kubectl chroma install"},
+		"NotInstalled": {absent: "Function", failed: []string{"Function"}, advice: "kubectl chroma install --registry"},
+		"NoConfiguration": {
+			absent: "Configuration", fault: without("/chromas/"), failed: []string{"Configuration", "Definitions"}, advice: "kubectl chroma install",
+		},
 		"NoProvider":       {absent: "Provider", failed: []string{"Provider"}, advice: "--skip-provider"},
 		"NoProviderConfig": {absent: "ClusterProviderConfig", failed: []string{"Provider"}, advice: "Install again"},
-		"ProviderDown":     {before: setField("Provider", "kubernetes", []any{}, "status", "conditions"), failed: []string{"Provider"}, advice: "describe provider.pkg.crossplane.io kubernetes"},
-		"NoPermission":     {denied: "pods", failed: []string{"Permissions of Crossplane"}, advice: "system:serviceaccount:platform:crossplane cannot"},
-		"Tenant":           {fault: fixture.Forbid("crossplane.io/")},
+		"ProviderDown": {
+			before: setField("Provider", "kubernetes", []any{}, "status", "conditions"), failed: []string{"Provider"},
+			advice: "describe provider.pkg.crossplane.io kubernetes",
+		},
+		"NoPermission": {denied: "pods", failed: []string{"Permissions of Crossplane"}, advice: "system:serviceaccount:platform:crossplane cannot"},
+		"Tenant":       {fault: fixture.Forbid("crossplane.io/")},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -165,7 +172,8 @@ metadata: {name: search, namespace: apps}
 		"InUse":    {args: "--yes", users: users, code: exit.Refused, want: "chroma apps/demo, valdoperatorrelease apps/search"},
 		"Unknown":  {args: "--yes", fault: fixture.Forbid("/xchromas"), code: exit.Error, want: "nothing was removed"},
 		"OwnPackage": {
-			args: "--yes", before: setField("Function", "function-chroma-function-chroma", map[string]any{}, "metadata", "labels"), code: exit.Refused, want: "install has not created",
+			args: "--yes", before: setField("Function", "function-chroma-function-chroma", map[string]any{}, "metadata", "labels"),
+			code: exit.Refused, want: "install has not created",
 		},
 		"Helm": {args: "--yes", before: helm, code: exit.Refused, want: "helm uninstall ours -n tools"},
 	}

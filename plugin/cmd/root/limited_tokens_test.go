@@ -78,7 +78,9 @@ func TestCheckNamesInvalidEntriesAndAvoidsTheirTokens(t *testing.T) {
 		return true
 	}
 	got := fixture.Run(t, server, "", "check", "demo", "-n", "default")
-	for _, want := range []string{"ignores client typo: the value has an unknown field", "ignores client b-narrowed: the client acme has the same token", "written to and deleted"} {
+	for _, want := range []string{
+		"ignores client typo: the value has an unknown field", "ignores client b-narrowed: the client acme has the same token", "written to and deleted",
+	} {
 		if !strings.Contains(strings.Join(strings.Fields(got.Out), " "), want) || strings.Contains(got.Shown, "s3cret") {
 			t.Errorf("want %q and no token, got:\n%s", want, got)
 		}
@@ -109,7 +111,8 @@ func TestLintWarnsOfTokensWithoutAccess(t *testing.T) {
 		"name: demo-tokens":                           "No problems found",
 		"generateName: demo-":                         "No problems found",
 	} {
-		file := head + "spec: {storage: {size: 1Gi}, " + memoryLimit + "}\n---\napiVersion: v1\nkind: Secret\nmetadata: {" + metadata + "}\nstringData: {app: s3cret}\n"
+		file := head + "spec: {storage: {size: 1Gi}, " + memoryLimit + "}\n---\napiVersion: v1\nkind: Secret\nmetadata: {" +
+			metadata + "}\nstringData: {app: s3cret}\n"
 		if got := fixture.Run(t, nil, file, "lint", "-f", "-"); got.Code != exit.Fine || !strings.Contains(got.Shown, want) {
 			t.Errorf("%s: want %q, got:\n%s", metadata, want, got)
 		}
@@ -118,7 +121,8 @@ func TestLintWarnsOfTokensWithoutAccess(t *testing.T) {
 
 func TestLintChecksLimitedTokens(t *testing.T) {
 	skip.Below(t, level.Merge)
-	const protected = "spec: {storage: {size: 1Gi}, " + memoryLimit + ", access: {tokensSecret: {name: demo-tokens}%s}}\n---\napiVersion: v1\nkind: Secret\nmetadata: {name: %s}\n%s\n"
+	const protected = "spec: {storage: {size: 1Gi}, " + memoryLimit +
+		", access: {tokensSecret: {name: demo-tokens}%s}}\n---\napiVersion: v1\nkind: Secret\nmetadata: {name: %s}\n%s\n"
 	cases := map[string]struct {
 		access, secret, data string
 		code                 exit.Code
@@ -127,8 +131,14 @@ func TestLintChecksLimitedTokens(t *testing.T) {
 		"Valid":       {secret: "demo-limited-tokens", data: `data: {app: e3Rva2VuOiBzM2NyZXQsIHRlbmFudDogYWNtZX0=}`, want: "No problems found"},
 		"StringData":  {secret: "demo-limited-tokens", data: `stringData: {app: "{token: s3cret, tenant: acme}"}`, want: "keeps its access"},
 		"OtherSecret": {secret: "other", data: "stringData: {app: s3cret}", want: "No problems found"},
-		"NoTenant":    {secret: "demo-limited-tokens", data: `stringData: {app: "{token: s3cret}"}`, code: exit.Refused, want: "stringData[app]: the agent would ignore this client: the field tenant is empty"},
-		"Encoded":     {access: ", limitedTokensSecret: {name: teams}", secret: "teams", data: "data: {app: czNjcmV0}", code: exit.Refused, want: " data[app]: the agent would ignore"},
+		"NoTenant": {
+			secret: "demo-limited-tokens", data: `stringData: {app: "{token: s3cret}"}`, code: exit.Refused,
+			want: "stringData[app]: the agent would ignore this client: the field tenant is empty",
+		},
+		"Encoded": {
+			access: ", limitedTokensSecret: {name: teams}", secret: "teams", data: "data: {app: czNjcmV0}",
+			code: exit.Refused, want: " data[app]: the agent would ignore",
+		},
 		"WholeServer": {secret: "demo-tokens", data: "data: {app: czNjcmV0}", want: "No problems found"},
 		"WholeString": {secret: "demo-tokens", data: "stringData: {app: s3cret}", want: "keeps its access"},
 		"WrongSecret": {secret: "demo-tokens", data: `stringData: {app: "{token: s3cret, tenant: acme}"}`, code: exit.Refused, want: "move the entry"},
@@ -142,7 +152,8 @@ func TestLintChecksLimitedTokens(t *testing.T) {
 			if got.Code != tc.code || !strings.Contains(got.Shown, tc.want) {
 				t.Errorf("want exit code %d and %q, got:\n%s", tc.code, tc.want, got)
 			}
-			if shown := got.Shown + fixture.Run(t, nil, file, "render", "-f", "-", "-o", "yaml").Shown; strings.Contains(shown, "s3cret") || strings.Contains(shown, "czNjcmV0") {
+			if shown := got.Shown + fixture.Run(t, nil, file, "render", "-f", "-", "-o", "yaml").Shown; strings.Contains(shown, "s3cret") ||
+				strings.Contains(shown, "czNjcmV0") {
 				t.Errorf("lint or render shows the token:\n%s", shown)
 			}
 		})

@@ -75,7 +75,10 @@ func TestLintWarnsOfDangerousValues(t *testing.T) {
 		{"storage: {size: 100Mi}", ""},
 		{"storage: {size: 10737418240}", ""},
 		{sized + "resources: {limits: {memory: 8Mi}}", "spec.resources.limits[memory]: 8Mi is too little for a container. Did you mean 8Gi?"},
-		{sized + "resources: {limits: {memory: 2m}}", "spec.resources.limits[memory]: 2m means 0.002 bytes, too little for a container. Use the unit Mi or Gi, like 2Gi"},
+		{
+			sized + "resources: {limits: {memory: 2m}}",
+			"spec.resources.limits[memory]: 2m means 0.002 bytes, too little for a container. Use the unit Mi or Gi, like 2Gi",
+		},
 		{sized + "resources: {requests: {memory: 512}}", "like 512Mi"},
 		{sized + "resources: {requests: {memory: 512Ti}}", "Check the unit"},
 		{sized + "resources: {requests: {cpu: 500}}", "500 whole CPUs. For thousandths of a CPU, write m, like 500m"},
@@ -83,7 +86,10 @@ func TestLintWarnsOfDangerousValues(t *testing.T) {
 		{sized + "resources: {requests: {memory: 0, cpu: 2m}, limits: {memory: 512M, cpu: 128}}", ""},
 		{sized + "gateway: {resources: {requests: {memory: 64m}}}", "spec.gateway.resources.requests[memory]"},
 		{sized + "gateway: {resources: {limits: {memory: 256m}}}", "at least 256Mi"},
-		{sized + "backup: {schedule: '@hourly', repositorySecret: {name: a}, keep: {last: 1}, resources: {limits: {memory: 1k}}}", "spec.backup.resources.limits[memory]"},
+		{
+			sized + "backup: {schedule: '@hourly', repositorySecret: {name: a}, keep: {last: 1}, resources: {limits: {memory: 1k}}}",
+			"spec.backup.resources.limits[memory]",
+		},
 		{spread + "sysdb: {resources: {requests: {memory: 4}}}}", "spec.distributed.sysdb.resources.requests[memory]"},
 	})
 }
@@ -103,7 +109,10 @@ func TestLintSuggestsFields(t *testing.T) {
 		{sized + "replicas: 3", "spec.replicas: unknown field. A single-node Chroma has no replicas"},
 		{sized + "replicaCount: 3", "has no replicas"},
 		{sized + "gateway: {replica: 3}", "Did you mean replicas?"},
-		{strings.TrimSuffix(strings.TrimPrefix(distributedWith("52ce844"), "spec: {"), "}\n") + ", replicas: 3", "Set spec.distributed.COMPONENT.replicas for one of these: frontend, "},
+		{
+			strings.TrimSuffix(strings.TrimPrefix(distributedWith("52ce844"), "spec: {"), "}\n") + ", replicas: 3",
+			"Set spec.distributed.COMPONENT.replicas for one of these: frontend, ",
+		},
 		{sized + "service.type: ClusterIP", "A key cannot be a path with dots"},
 		{sized + "service: {zzz: 1}", "Remove it, or use one of these: annotations, "},
 	})
@@ -182,7 +191,8 @@ func TestSettingsOfInstallation(t *testing.T) {
 
 func TestFolderOfExamplesIsValid(t *testing.T) {
 	skip.Below(t, level.Merge)
-	if got := fixture.Run(t, nil, "", "lint", "-R", "../../../examples"); got.Code != exit.Fine || !strings.Contains(got.Out, "dashboard.json: PartIgnored: skipped") {
+	if got := fixture.Run(t, nil, "", "lint", "-R", "../../../examples"); got.Code != exit.Fine ||
+		!strings.Contains(got.Out, "dashboard.json: PartIgnored: skipped") {
 		t.Errorf("want only warnings, got:\n%s", got)
 	}
 }

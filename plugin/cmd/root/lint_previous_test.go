@@ -55,7 +55,9 @@ func TestLintComparesChromas(t *testing.T) {
 		"source":         {current, restored, "", "error InvalidObject"},
 		"source-dropped": {restored, current, "", ""},
 		"source-changed": {restored, strings.Replace(restored, "latest", "1a2b3c4d", 1), "", "error InvalidObject"},
-		"other-database": {distributedWith("52ce844"), strings.Replace(distributedWith("52ce844"), "host: pg", "host: pg, database: b", 1), "", "warning ChangeNotCompared"},
+		"other-database": {
+			distributedWith("52ce844"), strings.Replace(distributedWith("52ce844"), "host: pg", "host: pg, database: b", 1), "", "warning ChangeNotCompared",
+		},
 		"same-database":  {distributedWith("52ce844"), strings.Replace(distributedWith("52ce844"), "host: pg", "host: pg, database: sysdb, port: 5432", 1), "", ""},
 		"mode":           {distributedWith("52ce844"), current, "", "error InvalidObject"},
 		"commit-newer":   {distributedWith("93652ec"), distributedWith("52ce844"), "", ""},

@@ -27,9 +27,16 @@ func TestLogs(t *testing.T) {
 		want        string
 	}{
 		"ServerAndNotAgent": {state: "access", want: "container=chroma&previous=false\n"},
-		"AllContainers":     {state: "access", args: "--all-containers", want: prepare + server + "watch  container=watch&previous=false\nreport  container=report&previous=false\n"},
-		"NotStarted":        {state: "access", args: "--all-containers", before: watch(map[string]any{"waiting": map[string]any{}}, map[string]any{}), want: prepare + server},
-		"OnlyRestarted":     {state: "access", args: "-p --all-containers", before: watch(map[string]any{}, map[string]any{"terminated": map[string]any{}}), want: "container=watch&previous=true\n"},
+		"AllContainers": {
+			state: "access", args: "--all-containers", want: prepare + server + "watch  container=watch&previous=false\nreport  container=report&previous=false\n",
+		},
+		"NotStarted": {
+			state: "access", args: "--all-containers", before: watch(map[string]any{"waiting": map[string]any{}}, map[string]any{}), want: prepare + server,
+		},
+		"OnlyRestarted": {
+			state: "access", args: "-p --all-containers", before: watch(map[string]any{}, map[string]any{"terminated": map[string]any{}}),
+			want: "container=watch&previous=true\n",
+		},
 		"OneContainer":      {state: "access", args: "-c chroma -p --tail 3", want: "container=chroma&previous=true&tailLines=3\n"},
 		"FollowOverSilence": {state: "ready", args: "-c chroma -f", want: "container=chroma&follow=true&previous=false\nlater\n"},
 		"Component": {

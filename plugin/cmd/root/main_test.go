@@ -8,7 +8,8 @@ import (
 
 func TestOnlyCommandsThatCleanUpGetTime(t *testing.T) {
 	for args, want := range map[string]time.Duration{
-		"check demo --deep": cleanUp, "-n team check demo": cleanUp, "check -f -": lastWords, "upgrade check demo": lastWords, "status check": lastWords, "": lastWords,
+		"check demo --deep": cleanUp, "-n team check demo": cleanUp, "check -f -": lastWords,
+		"upgrade check demo": lastWords, "status check": lastWords, "": lastWords,
 		"copy a b": removeFork, "restore latest --name copy": lastWords,
 	} {
 		if got := patience(strings.Fields(args)); got != want {

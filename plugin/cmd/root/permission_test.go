@@ -64,15 +64,17 @@ func invocations() map[string]fixture.Invocation {
 		"port-forward vector": {State: "distributed-ready", Command: "port-forward", Args: []string{"port-forward", "demo", "--port", "0"}},
 		"delete vectors":      {State: "distributed-ready", Command: "delete", Args: []string{"delete", "demo", "--keep-data", "-y"}},
 		"delete and wait":     {State: "distributed-ready", Command: "delete", Args: []string{"delete", "demo", "--keep-data", "-y", "--wait", "--timeout", "1s"}},
-		"upgrade check claim": {State: "claim-backed", Command: "upgrade check", Args: []string{"upgrade", "check", "demo", "--image", "docker.io/chromadb/chroma:1.5.9"}},
-		"restore":             {State: "backup", Command: "restore", Args: []string{"restore", "latest", "--of", "demo", "--name", "copy"}},
-		"copy":                {State: "tokens", Command: "copy", Args: []string{"copy", "demo", "demo", "--collection", "a", "--to-collection", "b"}},
-		"install":             {State: "ready", Command: "install", Args: []string{"install", "--apply", "-y", "--version", "v0.1.0", "--timeout=1s"}},
-		"check cluster":       {State: "ready", Command: "check", Args: []string{"check"}},
-		"create":              {State: "ready", Command: "create", Args: []string{"create", "team", "--tokens", "--tls-secret", "tls", "--apply"}},
-		"logs":                {State: "ready", Command: "logs", Args: []string{"logs", "demo"}},
-		"logs vectors":        {State: "distributed-ready", Command: "logs", Args: []string{"logs", "demo"}},
-		"version":             {State: "ready", Command: "version", Args: []string{"version"}},
+		"upgrade check claim": {
+			State: "claim-backed", Command: "upgrade check", Args: []string{"upgrade", "check", "demo", "--image", "docker.io/chromadb/chroma:1.5.9"},
+		},
+		"restore":       {State: "backup", Command: "restore", Args: []string{"restore", "latest", "--of", "demo", "--name", "copy"}},
+		"copy":          {State: "tokens", Command: "copy", Args: []string{"copy", "demo", "demo", "--collection", "a", "--to-collection", "b"}},
+		"install":       {State: "ready", Command: "install", Args: []string{"install", "--apply", "-y", "--version", "v0.1.0", "--timeout=1s"}},
+		"check cluster": {State: "ready", Command: "check", Args: []string{"check"}},
+		"create":        {State: "ready", Command: "create", Args: []string{"create", "team", "--tokens", "--tls-secret", "tls", "--apply"}},
+		"logs":          {State: "ready", Command: "logs", Args: []string{"logs", "demo"}},
+		"logs vectors":  {State: "distributed-ready", Command: "logs", Args: []string{"logs", "demo"}},
+		"version":       {State: "ready", Command: "version", Args: []string{"version"}},
 	})
 	return out
 }
@@ -116,7 +118,8 @@ func TestCommandsNeedOnlyTheirPermissions(t *testing.T) {
 }
 
 func TestCompletionNeedsOnlyItsPermissions(t *testing.T) {
-	for _, words := range [][]string{{"status", ""}, {"status", "vor/"}, {"volume", "adopt", ""}, {"upgrade", "check", "demo", "--image", ""}, {"status", "--namespace", ""},
+	for _, words := range [][]string{{"status", ""}, {"status", "vor/"}, {"volume", "adopt", ""},
+		{"upgrade", "check", "demo", "--image", ""}, {"status", "--namespace", ""},
 		{"token", "revoke", "demo", ""}} {
 		server := fixture.Serve(t, fixture.Load(t, "tokens")...)
 		fixture.Complete(t, server, words...)

@@ -40,12 +40,25 @@ func TestForward(t *testing.T) {
 		want   string
 		path   string
 	}{
-		"Server":    {reason: "The only Pod of a single server.", state: "ready", fault: refuse, code: exit.Error, want: "cannot forward to Pod demo-1", path: "/pods/demo-1/portforward"},
-		"Frontend":  {reason: "A frontend of a distributed Chroma.", state: "distributed-ready", fault: refuse, code: exit.Error, want: "cannot forward to Pod rust-frontend-service", path: "/pods/rust-frontend-service"},
-		"NoPod":     {reason: "Without a Pod there is nothing to forward to.", state: "pvc-lost", code: exit.Unhealthy, want: "kubectl chroma status"},
-		"Forbidden": {reason: "The missing permission is named.", state: "ready", fault: fixture.Forbid("/portforward"), code: exit.Error, want: "cannot create resource"},
-		"Hangs":     {reason: "A server that does not connect is given up.", state: "ready", fault: fixture.Hang("/portforward"), code: exit.TimedOut, want: "cannot forward to Pod demo-1: no answer within"},
-		"Cut":       {reason: "A connection that breaks is told.", state: "ready", fault: fixture.Cut("/portforward"), code: exit.Error, want: "cannot forward to Pod demo-1"},
+		"Server": {
+			reason: "The only Pod of a single server.",
+			state:  "ready", fault: refuse, code: exit.Error, want: "cannot forward to Pod demo-1", path: "/pods/demo-1/portforward",
+		},
+		"Frontend": {
+			reason: "A frontend of a distributed Chroma.",
+			state:  "distributed-ready", fault: refuse, code: exit.Error, want: "cannot forward to Pod rust-frontend-service", path: "/pods/rust-frontend-service",
+		},
+		"NoPod": {reason: "Without a Pod there is nothing to forward to.", state: "pvc-lost", code: exit.Unhealthy, want: "kubectl chroma status"},
+		"Forbidden": {
+			reason: "The missing permission is named.", state: "ready", fault: fixture.Forbid("/portforward"), code: exit.Error, want: "cannot create resource",
+		},
+		"Hangs": {
+			reason: "A server that does not connect is given up.",
+			state:  "ready", fault: fixture.Hang("/portforward"), code: exit.TimedOut, want: "cannot forward to Pod demo-1: no answer within",
+		},
+		"Cut": {
+			reason: "A connection that breaks is told.", state: "ready", fault: fixture.Cut("/portforward"), code: exit.Error, want: "cannot forward to Pod demo-1",
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -77,8 +90,15 @@ func TestAccess(t *testing.T) {
 		fault  fixture.Fault
 		want   string
 	}{
-		"Writer":    {reason: "The output has no token.", client: "api", want: send + " To read the token of api:\n  kubectl get secret demo-tokens -n default -o 'jsonpath={.data.api}' | base64 -d\n"},
-		"Dots":      {reason: "A dot in a key is no path.", client: "reader.a", want: send + " To read the token of reader.a:\n  kubectl get secret demo-tokens -n default -o 'jsonpath={.data.reader\\.a}' | base64 -d\n"},
+		"Writer": {
+			reason: "The output has no token.",
+			client: "api", want: send + " To read the token of api:\n  kubectl get secret demo-tokens -n default -o 'jsonpath={.data.api}' | base64 -d\n",
+		},
+		"Dots": {
+			reason: "A dot in a key is no path.",
+			client: "reader.a",
+			want:   send + " To read the token of reader.a:\n  kubectl get secret demo-tokens -n default -o 'jsonpath={.data.reader\\.a}' | base64 -d\n",
+		},
 		"Forbidden": {reason: "The command would fail.", client: "api", fault: fixture.Forbid("/secrets/"), want: send + "\n"},
 		"TLS": {
 			reason: "The names of the certificate are unknown.", client: "api", tls: true, fault: fixture.Forbid("/secrets/"),

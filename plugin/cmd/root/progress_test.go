@@ -40,7 +40,10 @@ func TestStatusShowsProgress(t *testing.T) {
 		shown             bool
 	}{
 		"Build": {reason: "A build can take minutes.", container: "prepare", fault: building, want: "Agent        " + built, shown: true},
-		"Watch": {reason: "restore --wait and repair print the same lines.", container: "prepare", fault: building, args: []string{"-w", "--timeout", "2s"}, want: "0s      The agent is " + built + ".", shown: true},
+		"Watch": {
+			reason:    "restore --wait and repair print the same lines.",
+			container: "prepare", fault: building, args: []string{"-w", "--timeout", "2s"}, want: "0s      The agent is " + built + ".", shown: true,
+		},
 		"Download": {
 			reason: "Another container restores.", container: "restore", fault: logOf("restore", `{"step":"Download","done":536870912,"total":1073741824}`),
 			want: "downloading the backup, 50 % of 1.0 GiB", shown: true,
@@ -49,11 +52,26 @@ func TestStatusShowsProgress(t *testing.T) {
 			reason: "A check writes nothing yet.", container: "restore", fault: logOf("restore", `{"step":"ReadForCheck","done":1,"total":2}`),
 			want: "reading the backup to check it, 50 % of 2 B", shown: true,
 		},
-		"History":    {reason: "An adopted volume gets its documents into the log.", container: "prepare", fault: logOf("prepare", `{"step":"CompleteHistory","done":1,"total":4}`), want: "completing the history, 25 % of 4 collections", shown: true},
-		"Rewind":     {reason: "A restore goes back to a second.", container: "restore", fault: logOf("restore", `{"step":"Rewind","done":1,"total":2}`), want: "undoing the later writes, 50 % of 2 records", shown: true},
-		"Erase":      {reason: "compact prints the same lines.", container: "prepare", fault: logOf("prepare", `{"step":"CompactLog","total":1}`), want: "erasing deleted data, 1 collection to go", shown: true},
-		"Shrink":     {reason: "This step counts nothing.", container: "prepare", fault: logOf("prepare", `{"step":"ShrinkDatabase"}`), want: "shrinking the database\n", shown: true},
-		"NewerAgent": {reason: "The step and its size are unknown.", container: "prepare", fault: logOf("prepare", `{"step":"Polish"}`), want: "at the step Polish\n", shown: true},
+		"History": {
+			reason:    "An adopted volume gets its documents into the log.",
+			container: "prepare", fault: logOf("prepare", `{"step":"CompleteHistory","done":1,"total":4}`),
+			want: "completing the history, 25 % of 4 collections", shown: true,
+		},
+		"Rewind": {
+			reason:    "A restore goes back to a second.",
+			container: "restore", fault: logOf("restore", `{"step":"Rewind","done":1,"total":2}`), want: "undoing the later writes, 50 % of 2 records", shown: true,
+		},
+		"Erase": {
+			reason:    "compact prints the same lines.",
+			container: "prepare", fault: logOf("prepare", `{"step":"CompactLog","total":1}`), want: "erasing deleted data, 1 collection to go", shown: true,
+		},
+		"Shrink": {
+			reason:    "This step counts nothing.",
+			container: "prepare", fault: logOf("prepare", `{"step":"ShrinkDatabase"}`), want: "shrinking the database\n", shown: true,
+		},
+		"NewerAgent": {
+			reason: "The step and its size are unknown.", container: "prepare", fault: logOf("prepare", `{"step":"Polish"}`), want: "at the step Polish\n", shown: true,
+		},
 		"OlderAgent": {reason: "Its log is empty.", container: "prepare", fault: logOf("prepare", ""), want: "The agent is checking the data"},
 		"Forbidden":  {reason: "A missing permission is a note.", container: "prepare", fault: fixture.Forbid("/log"), want: "cannot get resource"},
 		"Hangs":      {reason: "The status does not wait for long.", container: "prepare", fault: fixture.Hang("/log"), want: "The agent is checking the data"},
@@ -86,10 +104,15 @@ func TestRepairFailsWithDamagedDatabase(t *testing.T) {
 		code  exit.Code
 		want  string
 	}{
-		"Intact":  {reason: "The check found nothing.", before: damaged, after: intact, want: "runs.\n\nThe check found no damage."},
-		"Rebuilt": {reason: "The check repaired an index.", before: intact, after: `{"state":"IndexRebuilt","collections":["books"]}`, want: "built these indexes again: books."},
-		"Damaged": {reason: "The server is ready all the same.", before: intact, after: damaged, code: exit.Unhealthy, want: "kubectl chroma copy demo demo-rescued -n default --all-tenants"},
-		"OldPod":  {reason: "The result of an earlier check does not count.", before: damaged, code: exit.TimedOut, want: "timed out"},
+		"Intact": {reason: "The check found nothing.", before: damaged, after: intact, want: "runs.\n\nThe check found no damage."},
+		"Rebuilt": {
+			reason: "The check repaired an index.", before: intact, after: `{"state":"IndexRebuilt","collections":["books"]}`, want: "built these indexes again: books.",
+		},
+		"Damaged": {
+			reason: "The server is ready all the same.",
+			before: intact, after: damaged, code: exit.Unhealthy, want: "kubectl chroma copy demo demo-rescued -n default --all-tenants",
+		},
+		"OldPod": {reason: "The result of an earlier check does not count.", before: damaged, code: exit.TimedOut, want: "timed out"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

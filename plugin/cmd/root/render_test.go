@@ -106,10 +106,11 @@ func TestRenderErrors(t *testing.T) {
 		},
 		"NotReady": {
 			reason: "The error says why the Chroma does not become ready, and what to do.",
-			stdin:  chromaHead + "spec: {storage: {size: 1Gi}}\n---\napiVersion: v1\nkind: Service\nmetadata: {name: demo-rw, namespace: default}\nspec: {ports: [{port: 80}]}\n",
-			args:   []string{"render", "-f", "-", "-o", "name"},
-			code:   exit.Unhealthy,
-			want:   []string{"does not become ready: NameConflict: Service demo-rw already exists", "choose another name"},
+			stdin: chromaHead + "spec: {storage: {size: 1Gi}}\n---\napiVersion: v1\nkind: Service\n" +
+				"metadata: {name: demo-rw, namespace: default}\nspec: {ports: [{port: 80}]}\n",
+			args: []string{"render", "-f", "-", "-o", "name"},
+			code: exit.Unhealthy,
+			want: []string{"does not become ready: NameConflict: Service demo-rw already exists", "choose another name"},
 		},
 		"Format": {
 			reason: "An unknown format is a usage error that names the known ones.",
@@ -163,7 +164,10 @@ func TestRenderUsesCompositionSettings(t *testing.T) {
 
 func TestOneMistakeIsOneError(t *testing.T) {
 	cases := map[string]struct{ spec, want string }{
-		"Type":    {spec: "{storage: {size: 1Gi}, resources: {requests: {cpu: 0.5}}}", want: "spec.resources.requests.cpu: must be of type integer,string: \"number\". Put the value in quotes."},
+		"Type": {
+			spec: "{storage: {size: 1Gi}, resources: {requests: {cpu: 0.5}}}",
+			want: "spec.resources.requests.cpu: must be of type integer,string: \"number\". Put the value in quotes.",
+		},
 		"Pattern": {spec: "{storage: {size: 10 GB}}", want: "spec.storage.size: Invalid value: \"10 GB\": size must be a quantity above 0, like 10Gi"},
 	}
 	for name, tc := range cases {

@@ -26,7 +26,9 @@ func TestRepair(t *testing.T) {
 		"Incident": {Reason: "The function would not start the server again, so it is not stopped.", State: "incident", Args: args("--yes"), Code: exit.Refused},
 		"NoAgent":  {Reason: "Nothing checks the volume.", State: "ready", Args: args("--yes"), Code: exit.Unhealthy},
 		"NoAnswer": {Reason: "The agent does not answer.", State: "ready", Before: agent, Args: args("--yes"), Fault: fixture.Break("/proxy/"), Code: exit.Error},
-		"Refused":  {Reason: "Without the request, the Pod is not deleted.", State: "ready", Before: agent, Args: args("--yes"), Fault: fixture.Break("/check"), Code: exit.Error},
+		"Refused": {
+			Reason: "Without the request, the Pod is not deleted.", State: "ready", Before: agent, Args: args("--yes"), Fault: fixture.Break("/check"), Code: exit.Error,
+		},
 		"LogIncomplete": {
 			Reason: "The log cannot restore all vectors.", State: "ready", Args: args("--yes"), Writes: 2,
 			Before: func(s *fixture.Server) {
@@ -35,7 +37,8 @@ func TestRepair(t *testing.T) {
 			},
 		},
 		"Unreadable": {
-			Reason: "A damaged database must not prevent its check.", State: "ready", Before: agent, Args: args("--yes"), Writes: 2, Want: "The agent cannot read the volume",
+			Reason: "A damaged database must not prevent its check.",
+			State:  "ready", Before: agent, Args: args("--yes"), Writes: 2, Want: "The agent cannot read the volume",
 			Fault: fixture.Once("/proxy/volume", 0, func(w http.ResponseWriter, _ *http.Request) bool {
 				http.Error(w, "database disk image is malformed", http.StatusInternalServerError)
 				return true

@@ -152,7 +152,9 @@ func TestReportHasAllLogs(t *testing.T) {
 
 func TestReportHasWorkloadsAndPods(t *testing.T) {
 	files := reported(t, fixture.Serve(t, fixture.Load(t, "distributed-ready")...))
-	for _, want := range []string{"objects/statefulset-query-service.yaml", "objects/pod-query-service-1.yaml", "objects/memberlist-query-service-memberlist.yaml"} {
+	for _, want := range []string{
+		"objects/statefulset-query-service.yaml", "objects/pod-query-service-1.yaml", "objects/memberlist-query-service-memberlist.yaml",
+	} {
 		if files[want] == "" {
 			t.Errorf("what nobody composes is part of the picture: want %s among %v", want, slices.Sorted(maps.Keys(files)))
 		}

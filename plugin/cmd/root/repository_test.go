@@ -86,7 +86,10 @@ func TestLintRepository(t *testing.T) {
 			files: fileTree{"a.yaml": demo + coreObject("Secret", "Demo_Tokens, labels: {a: b c}", "data: {a: hunter2}")}, code: exit.Refused,
 			want: []string{"error: metadata.labels", "error: metadata.name", "error: data[a]: the value is not base64"},
 		},
-		"PasswordInURL": {files: fileTree{"a.yaml": chromaNamed("a", "telemetry: {otlpEndpoint: 'https://me:hunter2@otel'}")}, code: exit.Refused, want: []string{"error: https://***@otel"}},
+		"PasswordInURL": {
+			files: fileTree{"a.yaml": chromaNamed("a", "telemetry: {otlpEndpoint: 'https://me:hunter2@otel'}")},
+			code:  exit.Refused, want: []string{"error: https://***@otel"},
+		},
 		"RefusedWhenComposed": {
 			files: fileTree{"a.yaml": chromaNamed("a", "backup: {schedule: 0 25 * * *, timeZone: Europe/Roma, repositorySecret: {name: a}}, "+
 				"access: {tokensSecret: {name: a}, allowFrom: [{podSelector: {}}, {ipBlock: {cidr: 10.0.0.0}}]}")},
@@ -96,9 +99,10 @@ func TestLintRepository(t *testing.T) {
 			files: fileTree{"a.yaml": fixture.ValdManifest("1m", "1m, saveSchedule: TZ=UTC")}, want: []string{"warning: indexer.saveSchedule"},
 		},
 		"NodesNotVisible": {
-			files:        fileTree{"a.yaml": vald},
-			compositions: compositionNamed("a", "vald.vdaas.org/v1", "ValdOperatorRelease", "vald: {delivery: Objects, config: {operator: {node_pool: {require_match: true}}}}"),
-			want:         []string{"warning: NodesNotVisible"},
+			files: fileTree{"a.yaml": vald},
+			compositions: compositionNamed("a", "vald.vdaas.org/v1", "ValdOperatorRelease",
+				"vald: {delivery: Objects, config: {operator: {node_pool: {require_match: true}}}}"),
+			want: []string{"warning: NodesNotVisible"},
 		},
 
 		"NameTaken":            {files: fileTree{"a.yaml": demo + service}, code: exit.Refused, want: []string{"error: NameConflict: Service demo-rw"}},
@@ -107,19 +111,31 @@ func TestLintRepository(t *testing.T) {
 			files: fileTree{"a.yaml": demo + coreObject("PersistentVolumeClaim", "demo-1", "spec: {resources: {requests: {storage: 1Gi}}}")},
 			want:  []string{"warning: NameConflict"},
 		},
-		"SameValdRelease": {files: fileTree{"a.yaml": vald + strings.Replace(vald, "name: demo", "name: b", 1)}, code: exit.Refused, want: []string{"error: belongs to ValdOperatorRelease default/demo"}},
-		"WithoutProfile":  {files: fileTree{"a.yaml": head + strings.Replace(spread, "profile: Production, ", "", 1)}, want: []string{"warning: DeveloperSettings"}},
+		"SameValdRelease": {
+			files: fileTree{"a.yaml": vald + strings.Replace(vald, "name: demo", "name: b", 1)}, code: exit.Refused,
+			want: []string{"error: belongs to ValdOperatorRelease default/demo"},
+		},
+		"WithoutProfile": {files: fileTree{"a.yaml": head + strings.Replace(spread, "profile: Production, ", "", 1)}, want: []string{"warning: DeveloperSettings"}},
 		"OneLog": {
 			files: fileTree{"a.yaml": head + strings.Replace(spread, "replicas: 2", "replicas: 1", 1)},
 			want:  []string{"warning: DependsOnOneNode"},
 		},
-		"TwoDistributed": {files: fileTree{"a.yaml": head + spread + "---\n" + strings.Replace(head, "demo", "b", 1) + spread}, code: exit.Refused, want: []string{"error: DistributedNamespaceTaken"}},
+		"TwoDistributed": {
+			files: fileTree{"a.yaml": head + spread + "---\n" + strings.Replace(head, "demo", "b", 1) + spread},
+			code:  exit.Refused, want: []string{"error: DistributedNamespaceTaken"},
+		},
 		"NameTakenForSecondDistributed": {
-			files: fileTree{"a.yaml": strings.Replace(head, "demo", "a, namespace: a", 1) + spread + "---\n" + head + spread + coreObject("Service", "sysdb", "spec: {ports: [{port: 80}]}")},
-			code:  exit.Refused, want: []string{"error: default/demo: NameConflict: Service sysdb"},
+			files: fileTree{
+				"a.yaml": strings.Replace(head, "demo", "a, namespace: a", 1) + spread + "---\n" + head + spread +
+					coreObject("Service", "sysdb", "spec: {ports: [{port: 80}]}"),
+			},
+			code: exit.Refused, want: []string{"error: default/demo: NameConflict: Service sysdb"},
 		},
 		"TwoClusters": {files: fileTree{"test/a.yaml": demo + vald, "live/a.yaml": demo + vald}},
-		"QuotaForOne": {files: fileTree{"a.yaml": demo + chromaNamed("b", "") + chromaNamed("c", "hibernate: true") + quota("pods: 1")}, code: exit.Refused, want: []string{"error: default/b: PodRefused"}},
+		"QuotaForOne": {
+			files: fileTree{"a.yaml": demo + chromaNamed("b", "") + chromaNamed("c", "hibernate: true") + quota("pods: 1")},
+			code:  exit.Refused, want: []string{"error: default/b: PodRefused"},
+		},
 		"QuotaInOtherFile": {
 			files: fileTree{"a.yaml": unlimited, "b.yaml": quota("limits.memory: 1Gi")},
 			want:  []string{"warning: must specify limits.memory", "warning: NoMemoryLimit"},
@@ -127,18 +143,25 @@ func TestLintRepository(t *testing.T) {
 		"QuotaWithDefaults": {files: fileTree{
 			"a.yaml": unlimited + quota("limits.memory: 1Gi"), "b.yaml": coreObject("LimitRange", "a", "spec: {limits: [{type: Container, default: {memory: 1Gi}}]}"),
 		}},
-		"StorageQuota": {files: fileTree{"a.yaml": demo + chromaNamed("b", "") + quota("requests.storage: 1Gi")}, want: []string{"warning: default/b: QuotaTooSmall: spec.storage: ResourceQuota q"}},
+		"StorageQuota": {
+			files: fileTree{"a.yaml": demo + chromaNamed("b", "") + quota("requests.storage: 1Gi")},
+			want:  []string{"warning: default/b: QuotaTooSmall: spec.storage: ResourceQuota q"},
+		},
 
 		"CompositionOfOtherObject": {
 			files:        fileTree{"a.yaml": chromaNamed("a", "product: chroma, crossplane: {compositionRef: {name: strict}}") + chromaNamed("b", image)},
-			compositions: compositionNamed("strict", chromas, "Chroma", strict), want: []string{"warning: default/b: SettingsAssumed: spec.crossplane.compositionRef: Crossplane can choose"},
+			compositions: compositionNamed("strict", chromas, "Chroma", strict), want: []string{
+				"warning: default/b: SettingsAssumed: spec.crossplane.compositionRef: Crossplane can choose",
+			},
 		},
 		"CompositionOfPackage": {
 			files:        fileTree{"a.yaml": chromaNamed("a", image+"crossplane: {compositionRef: {name: chromas.chroma.chromadotnet.org}}")},
 			compositions: compositionNamed("strict", chromas, "Chroma", strict),
 		},
 		"CompositionByName": {
-			files:        fileTree{"a.yaml": chromaNamed("a", image+"crossplane: {compositionRef: {name: strict}}") + chromaNamed("b", image+"crossplane: {compositionRef: {name: loose}}")},
+			files: fileTree{
+				"a.yaml": chromaNamed("a", image+"crossplane: {compositionRef: {name: strict}}") + chromaNamed("b", image+"crossplane: {compositionRef: {name: loose}}"),
+			},
 			compositions: compositions, code: exit.Refused, want: []string{"error: default/a: ImageNotAllowed"},
 		},
 		"CompositionByLabels": {
@@ -149,9 +172,14 @@ func TestLintRepository(t *testing.T) {
 			files: fileTree{"a.yaml": chromaNamed("a", image+"compositionRef: {name: strict}")}, args: []string{"--claims"},
 			compositions: strings.ReplaceAll(compositions, "kind: Chroma", "kind: XChroma"), code: exit.Refused, want: []string{"error: ImageNotAllowed"},
 		},
-		"CompositionMissing":   {files: fileTree{"a.yaml": chromaNamed("a", "crossplane: {compositionRef: {name: b}}")}, compositions: compositions, want: []string{"warning: do not have this Composition"}},
-		"CompositionAmbiguous": {files: fileTree{"a.yaml": demo}, compositions: compositions, want: []string{"warning: 2 Compositions match, so the result uses Composition loose"}},
-		"NoComposition":        {files: fileTree{"a.yaml": demo}, compositions: service, want: []string{"warning: has no Composition"}},
+		"CompositionMissing": {
+			files:        fileTree{"a.yaml": chromaNamed("a", "crossplane: {compositionRef: {name: b}}")},
+			compositions: compositions, want: []string{"warning: do not have this Composition"},
+		},
+		"CompositionAmbiguous": {
+			files: fileTree{"a.yaml": demo}, compositions: compositions, want: []string{"warning: 2 Compositions match, so the result uses Composition loose"},
+		},
+		"NoComposition": {files: fileTree{"a.yaml": demo}, compositions: service, want: []string{"warning: has no Composition"}},
 
 		"Kustomize": {
 			files: fileTree{"a.yaml": demo, "b.yaml": "apiVersion: kustomize.config.k8s.io/v1alpha1\nkind: Component\n", "kustomization.yaml": "resources: [a.yaml]\n"},
@@ -161,18 +189,27 @@ func TestLintRepository(t *testing.T) {
 			files: fileTree{"a.json": `{"spec": {}}`, "c.json": "{}", "b.yaml": chromaNamed("a", "typo: 1")}, code: exit.Error,
 			want: []string{"error: a.json:1: FileUnreadable: document 1", "warning: c.json: PartIgnored: skipped", "error: spec.typo"},
 		},
-		"DocumentEnd":  {files: fileTree{"a.yaml": demo + "...\n# comment\n" + demo + "...\n" + head}, want: []string{"warning: after the ... in line 13", "warning: already has this object"}},
+		"DocumentEnd": {
+			files: fileTree{"a.yaml": demo + "...\n# comment\n" + demo + "...\n" + head}, want: []string{
+				"warning: after the ... in line 13", "warning: already has this object",
+			},
+		},
 		"Twice":        {files: fileTree{"a.yaml": demo, "b.yaml": demo}, want: []string{"warning: a.yaml already has this object"}},
 		"LinkToFolder": {files: fileTree{"a/a.yaml": demo, "b": "->a"}, want: []string{"warning: link to a folder"}},
 		"ClaimAssumed": {files: fileTree{"a.yaml": chromaNamed("a", "compositionUpdatePolicy: Automatic")}, want: []string{"warning: add --claims"}},
 
-		"FixIsInFile": {files: fileTree{"a.yaml": chromaNamed("a", "resources: {requests: {memmory: 1Gi}}")}, code: exit.Refused, want: []string{"error: To correct it, edit the file."}},
+		"FixIsInFile": {
+			files: fileTree{"a.yaml": chromaNamed("a", "resources: {requests: {memmory: 1Gi}}")},
+			code:  exit.Refused, want: []string{"error: To correct it, edit the file."},
+		},
 		"NoSeparator": {
 			files: fileTree{"a.yaml": demo + strings.TrimPrefix(coreObject("ConfigMap", "a", ""), "---\n")}, code: exit.Usage,
 			want: []string{"warning: apiVersion: line 6 repeats", "warning: kind: line 7 repeats", "warning: metadata: line 8 repeats"},
 		},
-		"ListWithoutItems": {files: fileTree{"a.yaml": demo + "---\napiVersion: v1\nkind: List\nitem: []\n"}, code: exit.Refused, want: []string{"error: List: InvalidObject: items"}},
-		"NoBreakSpace":     {files: fileTree{"a.yaml": demo + "\u00a0\u00a0hibernate: true\n"}, code: exit.Refused, want: []string{"error: no-break"}},
+		"ListWithoutItems": {
+			files: fileTree{"a.yaml": demo + "---\napiVersion: v1\nkind: List\nitem: []\n"}, code: exit.Refused, want: []string{"error: List: InvalidObject: items"},
+		},
+		"NoBreakSpace": {files: fileTree{"a.yaml": demo + "\u00a0\u00a0hibernate: true\n"}, code: exit.Refused, want: []string{"error: no-break"}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -14,7 +14,9 @@ func TestRestartAtTerminal(t *testing.T) {
 	edit := func(kind, name string, edit func(*unstructured.Unstructured)) func(*fixture.Server) {
 		return func(s *fixture.Server) { s.Edit(kind, name, edit) }
 	}
-	fixture.Question{State: "ready", Args: []string{"restart", "demo"}, Text: "Restart the server of chroma default/demo? It is not available until the next Pod is ready."}.Test(t, map[string]fixture.Reply{
+	fixture.Question{
+		State: "ready", Args: []string{"restart", "demo"}, Text: "Restart the server of chroma default/demo? It is not available until the next Pod is ready.",
+	}.Test(t, map[string]fixture.Reply{
 		"Yes": {Reason: "The user answers yes.", Answer: "y", Want: "pod default/demo-1 deleted", Writes: 1},
 		"No":  {Reason: "The user answers no.", Answer: "n", Code: exit.Error, Want: "not confirmed: nothing was changed"},
 		"Terminating": {

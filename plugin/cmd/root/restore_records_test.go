@@ -15,14 +15,16 @@ const (
 	vor = "ValdOperatorRelease"
 
 	apiBackup  = `{"snapshot":"aaaa1111bbbb","time":"2026-01-01T00:30:00Z","size":4000000000,"collections":1,"records":5000,"method":"API"}`
-	apiPartial = `{"snapshot":"cccc2222dddd","time":"2026-01-01T00:45:00Z","size":1000,"collections":1,"records":10,"method":"API","incomplete":["the agent vald-agent-1"]}`
+	apiPartial = `{"snapshot":"cccc2222dddd","time":"2026-01-01T00:45:00Z","size":1000,"collections":1,` +
+		`"records":10,"method":"API","incomplete":["the agent vald-agent-1"]}`
 )
 
 // backedUp gives an object spec.backup with an identity, its CronJob, and a last backup through the API.
 func backedUp(kind, cronJob string) func(*fixture.Server) {
 	return inTurn(
-		set(kind, "demo", `{spec: {backup: {schedule: "@daily", repositorySecret: {name: store}, serviceAccountName: saver, podMetadata: {labels: {identity: "yes"}}}},`+
-			` status: {backup: `+apiBackup+`}}`),
+		set(kind, "demo",
+			`{spec: {backup: {schedule: "@daily", repositorySecret: {name: store}, serviceAccountName: saver, podMetadata: {labels: {identity: "yes"}}}},`+
+				` status: {backup: `+apiBackup+`}}`),
 		with(fmt.Sprintf(`{apiVersion: batch/v1, kind: CronJob, metadata: {namespace: default, name: %s}, spec: {jobTemplate: {spec: {template: {`+
 			`metadata: {labels: {vald.vdaas.org/operator-release: demo, identity: "yes"}}, spec: {containers: [{name: backup, args: [export]}]}}}}}}`, cronJob)),
 	)
@@ -38,12 +40,16 @@ func TestBackupThroughAPI(t *testing.T) {
 		return jobCase{fixture.Change{Reason: reason, State: state, Before: before, Args: strings.Fields(args), Want: want, Code: code, Writes: writes}, end}
 	}
 	cases := map[string]jobCase{
-		"Distributed": of("It has a CronJob too.", "distributed-ready", distributed, "backup create demo --wait", "has 5,000 records in 1 collection", exit.Fine, 1, &ending{message: apiBackup}),
-		"Vald":        of("Vald has no collections.", "vald-completed", vald, "backup create vor/demo --wait", "has 5,000 vectors, 3.7 GiB", exit.Fine, 1, &ending{message: apiBackup}),
+		"Distributed": of("It has a CronJob too.", "distributed-ready", distributed, "backup create demo --wait",
+			"has 5,000 records in 1 collection", exit.Fine, 1, &ending{message: apiBackup}),
+		"Vald": of("Vald has no collections.", "vald-completed", vald, "backup create vor/demo --wait",
+			"has 5,000 vectors, 3.7 GiB", exit.Fine, 1, &ending{message: apiBackup}),
 		"Incomplete": of("An agent is no collection.", "vald-completed", vald, "backup create vor/demo --wait",
-			"lacks all or part of the agent vald-agent-1. To see how to fix this: kubectl chroma explain -n default vor/demo", exit.Unhealthy, 1, &ending{code: 1, message: apiPartial}),
+			"lacks all or part of the agent vald-agent-1. To see how to fix this: kubectl chroma explain -n default vor/demo",
+			exit.Unhealthy, 1, &ending{code: 1, message: apiPartial}),
 		"NoCronJob": of("The condition says why.", "vald-completed",
-			set(vor, "demo", `{spec: {backup: {schedule: "@daily"}}, status: {conditions: [{type: BackupReady, status: "False", message: "It needs the delivery Local."}]}}`),
+			set(vor, "demo",
+				`{spec: {backup: {schedule: "@daily"}}, status: {conditions: [{type: BackupReady, status: "False", message: "It needs the delivery Local."}]}}`),
 			"backup create vor/demo", "It needs the delivery Local.", exit.Refused, 0, nil),
 		"Snapshots": of("The Job asks for the host of the Vald, and is no backup.", "vald-completed", vald, "backup list vor/demo", "API", exit.Fine, 1,
 			&ending{message: "2", log: "[" + apiBackup + "," + apiPartial + "]"}),
@@ -76,7 +82,9 @@ func TestRestoreRecords(t *testing.T) {
 		s.Vald.Fault = func(context.Context, string, string) error { return errors.New("broken") }
 	}
 	of := func(reason, state string, before func(*fixture.Server), args, want string, code exit.Code, writes int, end *ending) jobCase {
-		return jobCase{fixture.Change{Reason: reason, State: state, Before: before, Args: strings.Fields("restore " + args), Want: want, Code: code, Writes: writes}, end}
+		return jobCase{
+			fixture.Change{Reason: reason, State: state, Before: before, Args: strings.Fields("restore " + args), Want: want, Code: code, Writes: writes}, end,
+		}
 	}
 	cases := map[string]jobCase{
 		"Identity": of("The request has the identity of the backups.", "distributed-ready", protected,
@@ -118,7 +126,8 @@ func TestRestoreRecords(t *testing.T) {
 			"--at 10m --of demo --name copy", "cannot restore to a second", exit.Refused, 0, nil),
 		"UnknownFormat": of("The command waits without --wait.", "backup", unknownFormat,
 			"latest --of demo --name copy --timeout 500ms", "timed out", exit.TimedOut, 1, nil),
-		"AtUnknownFormat": of("A new backup would have no history either.", "backup", unknownFormat, "--at 10m --of demo --name copy", "cannot restore to a second", exit.Refused, 1, &ending{message: "1", log: "[" + apiBackup + "]"}),
+		"AtUnknownFormat": of("A new backup would have no history either.", "backup", unknownFormat, "--at 10m --of demo --name copy",
+			"cannot restore to a second", exit.Refused, 1, &ending{message: "1", log: "[" + apiBackup + "]"}),
 	}
 	for name, tc := range cases {
 		t.Run(name, tc.Test)

@@ -85,7 +85,8 @@ func (r *replacing) provision() {
 	}
 	err := r.Apply(parsed(fmt.Sprintf(`{apiVersion: v1, kind: PersistentVolume, metadata: {name: %s, annotations: {pv.kubernetes.io/provisioned-by: disks}}, `+
 		`spec: {claimRef: {namespace: default, name: demo-1, uid: %q}, persistentVolumeReclaimPolicy: Delete, accessModes: [ReadWriteOnce], `+
-		`capacity: {storage: 100Gi}, storageClassName: %q, csi: {driver: disks, volumeHandle: %[1]s}}}`, name, pvc.GetUID(), live.Text(pvc, "spec", "storageClassName"))))
+		`capacity: {storage: 100Gi}, storageClassName: %q, csi: {driver: disks, volumeHandle: %[1]s}}}`,
+		name, pvc.GetUID(), live.Text(pvc, "spec", "storageClassName"))))
 	if err != nil {
 		r.t.Error(err)
 	}
@@ -401,7 +402,8 @@ func TestReturnToRetainedVolume(t *testing.T) {
 	r.do(line, exit.Fine, "The returned data is now latest.")
 	r.wantPolicies("Retain", "Retain", "Retain")
 
-	if err := r.Apply(parsed(`{apiVersion: v1, kind: PersistentVolume, metadata: {name: foreign}, spec: {claimRef: {namespace: other, name: demo-1}}}`)); err != nil {
+	if err := r.Apply(
+		parsed(`{apiVersion: v1, kind: PersistentVolume, metadata: {name: foreign}, spec: {claimRef: {namespace: other, name: demo-1}}}`)); err != nil {
 		t.Fatal(err)
 	}
 	r.run("volume accept demo --yes --volume foreign", exit.Refused, "", "can have other data")

@@ -18,7 +18,8 @@ import (
 
 // covering is a backup with the times between two of the fixtures' day. It is 01:00:00 there.
 func covering(from, to string) string {
-	return fmt.Sprintf(`{"snapshot":"7c8d9e0f1a2b","time":"2026-01-01T%[2]sZ","size":1000,"coversFrom":"2026-01-01T%[1]sZ","coversTo":"2026-01-01T%[2]sZ"}`, from, to)
+	return fmt.Sprintf(`{"snapshot":"7c8d9e0f1a2b","time":"2026-01-01T%[2]sZ","size":1000,"coversFrom":"2026-01-01T%[1]sZ","coversTo":"2026-01-01T%[2]sZ"}`,
+		from, to)
 }
 
 // afterBackup gives demo a last backup and a retention. Each further Job reports the result.
@@ -62,26 +63,35 @@ func TestRestoreToTime(t *testing.T) {
 		"Covered":     {args: "--at 2026-01-01T01:40:00+01:00", want: "as they were at 2026-01-01T00:40:00Z", creates: []string{"at 2026-01-01T00:40:00Z"}},
 		"BackupFirst": {args: "--at 10m", fault: backupJobOf("Complete"), want: "backed up first", creates: []string{backup, created}},
 		"SecondFirst": {args: "--at 0s --timeout 100ms", code: exit.TimedOut, want: "waiting for the time 2026-01-01T01:00:02Z"},
-		"BackupFails": {args: "--at 10m", result: "wrong password", fault: backupJobOf("Failed"), code: exit.Unhealthy, want: notCreated + "the backup failed", creates: []string{backup}},
+		"BackupFails": {
+			args: "--at 10m", result: "wrong password", fault: backupJobOf("Failed"), code: exit.Unhealthy,
+			want: notCreated + "the backup failed", creates: []string{backup},
+		},
 		"HistoryTooShort": {
 			args: "--at 10m", result: covering("00:55:00", "01:00:01"), fault: listed(last, covering("00:55:00", "01:00:01")), code: exit.Refused,
 			want: "work are 2026-01-01T00:40:00Z and 2026-01-01T00:55:00Z", creates: []string{backup, list},
 		},
 		"EarlierBackup": {args: "--at 40m", fault: listed(covering("00:10:00", "00:20:00"), last), creates: []string{list, "at 2026-01-01T00:20:00Z"}},
 		"AgentDecides":  {args: "--at 40m", fault: listed(older, last), creates: []string{list, "at 2026-01-01T00:20:00Z"}},
-		"AfterOlder":    {args: "--at 33m", fault: listed(older, last), code: exit.Refused, want: "00:30:00Z, which is later. The backup 9f8e7d6c", creates: []string{list}},
-		"ListFails":     {args: "--at 40m", fault: fixture.Forbid("/jobs"), want: "only the agent can check", creates: []string{"at 2026-01-01T00:20:00Z"}},
-		"ByID":          {args: "7c8d --at 10m", fault: listed(last), code: exit.Refused, want: "the backup 7c8d9e0f of default/demo does not cover", creates: []string{list}},
-		"UnknownID":     {args: "aaaa --at 25m", fault: listed(last), code: exit.Refused, want: "that matches aaaa", creates: []string{list}},
-		"Stopped":       {args: "--at 10m", stopped: true, fault: listed(last), code: exit.Refused, want: "which is earlier. For a new backup", creates: []string{list}},
-		"Lost":          {args: "--at 10m --of apps/demo", creates: []string{created}},
-		"OtherSecret":   {args: "--at 10m --secret other", want: "another Secret", creates: []string{created}},
-		"ClientDryRun":  {args: "--at 0s --dry-run client", want: "chroma default/copy would be created"},
-		"ServerDryRun":  {args: "--at 0s --dry-run server", want: "chroma default/copy created (server dry run)"},
-		"NameTaken":     {args: "--at 10m --name demo", code: exit.Refused, want: "choose another name"},
-		"Empty":         {args: "latest --at=", code: exit.Usage, want: "--at must be"},
-		"Future":        {args: "--at 2026-01-01T01:00:01Z", code: exit.Usage, want: "in the future"},
-		"NoChoice":      {code: exit.Usage, want: "the ID of a snapshot"},
+		"AfterOlder": {
+			args: "--at 33m", fault: listed(older, last), code: exit.Refused, want: "00:30:00Z, which is later. The backup 9f8e7d6c", creates: []string{list},
+		},
+		"ListFails": {args: "--at 40m", fault: fixture.Forbid("/jobs"), want: "only the agent can check", creates: []string{"at 2026-01-01T00:20:00Z"}},
+		"ByID": {
+			args: "7c8d --at 10m", fault: listed(last), code: exit.Refused, want: "the backup 7c8d9e0f of default/demo does not cover", creates: []string{list},
+		},
+		"UnknownID": {args: "aaaa --at 25m", fault: listed(last), code: exit.Refused, want: "that matches aaaa", creates: []string{list}},
+		"Stopped": {
+			args: "--at 10m", stopped: true, fault: listed(last), code: exit.Refused, want: "which is earlier. For a new backup", creates: []string{list},
+		},
+		"Lost":         {args: "--at 10m --of apps/demo", creates: []string{created}},
+		"OtherSecret":  {args: "--at 10m --secret other", want: "another Secret", creates: []string{created}},
+		"ClientDryRun": {args: "--at 0s --dry-run client", want: "chroma default/copy would be created"},
+		"ServerDryRun": {args: "--at 0s --dry-run server", want: "chroma default/copy created (server dry run)"},
+		"NameTaken":    {args: "--at 10m --name demo", code: exit.Refused, want: "choose another name"},
+		"Empty":        {args: "latest --at=", code: exit.Usage, want: "--at must be"},
+		"Future":       {args: "--at 2026-01-01T01:00:01Z", code: exit.Usage, want: "in the future"},
+		"NoChoice":     {code: exit.Usage, want: "the ID of a snapshot"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

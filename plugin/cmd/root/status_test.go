@@ -108,20 +108,57 @@ func TestStatusWithoutServerSideTable(t *testing.T) {
 		code   exit.Code
 		want   string
 	}{
-		"Absent":         {reason: "A Chroma that is not there is an error.", args: []string{"status", "nobody"}, code: exit.Error, want: `chromas.chroma.chromadotnet.org "nobody" not found`},
-		"Forbidden":      {reason: "The missing permission is named with verb and resource.", fault: fixture.Forbid("/chromas"), args: []string{"status", "demo"}, code: exit.Error, want: `cannot get resource "chromas"`},
-		"ForbiddenTable": {reason: "The missing permission is named with verb and resource.", fault: fixture.Forbid("/chromas"), args: []string{"status"}, code: exit.Error, want: `cannot list resource "chromas"`},
-		"Broken":         {reason: "An internal error of the server is told in its words.", fault: fixture.Break("/chromas"), args: []string{"status", "demo"}, code: exit.Error, want: "etcd has no leader"},
-		"Cut":            {reason: "A connection that is cut is an error.", fault: fixture.Cut("/chromas"), args: []string{"status", "demo"}, code: exit.Error, want: "cannot read Chroma demo"},
-		"Hangs":          {reason: "The API server does not answer in time.", fault: fixture.Hang("/chromas"), args: []string{"status", "demo", "--request-timeout", "200ms"}, code: exit.TimedOut, want: "no answer within 200ms"},
-		"NoPods":         {reason: "What cannot be read is a line in an otherwise complete status.", fault: fixture.Forbid("/pods"), args: []string{"status", "demo"}, code: exit.Fine, want: `cannot get resource "pods"`},
-		"EventsHang":     {reason: "A part that hangs is cut, and is a line.", fault: fixture.Hang("/events"), args: []string{"status", "demo", "--request-timeout", "200ms"}, code: exit.Fine, want: "cannot list Event"},
-		"Format":         {reason: "An unknown format is a usage error.", args: []string{"status", "demo", "-o", "toml"}, code: exit.Usage, want: "must be json or yaml or wide or name"},
-		"NoReleases":     {reason: "That Vald cannot be read is a note under the table.", fault: fixture.Forbid("/valdoperatorreleases"), args: []string{"status"}, code: exit.Fine, want: `Note: cannot list ValdOperatorRelease`},
-		"NoFunctions":    {reason: "So is what works on the objects.", fault: fixture.Forbid("/functions"), args: []string{"status"}, code: exit.Fine, want: `cannot get resource "functions"`},
-		"Watch":          {reason: "Only one object is waited for.", args: []string{"status", "-w", "--timeout", "1m"}, code: exit.Usage, want: "--timeout is for --watch with a name"},
-		"Kind":           {reason: "Another kind is a usage error.", args: []string{"status", "pod/x"}, code: exit.Usage, want: "vor/NAME"},
-		"Release":        {reason: "A ValdOperatorRelease is found by its short name.", args: []string{"status", "vor/nobody"}, code: exit.Error, want: "ValdOperatorRelease nobody"},
+		"Absent": {
+			reason: "A Chroma that is not there is an error.",
+			args:   []string{"status", "nobody"}, code: exit.Error, want: `chromas.chroma.chromadotnet.org "nobody" not found`,
+		},
+		"Forbidden": {
+			reason: "The missing permission is named with verb and resource.",
+			fault:  fixture.Forbid("/chromas"), args: []string{"status", "demo"}, code: exit.Error, want: `cannot get resource "chromas"`,
+		},
+		"ForbiddenTable": {
+			reason: "The missing permission is named with verb and resource.",
+			fault:  fixture.Forbid("/chromas"), args: []string{"status"}, code: exit.Error, want: `cannot list resource "chromas"`,
+		},
+		"Broken": {
+			reason: "An internal error of the server is told in its words.",
+			fault:  fixture.Break("/chromas"), args: []string{"status", "demo"}, code: exit.Error, want: "etcd has no leader",
+		},
+		"Cut": {
+			reason: "A connection that is cut is an error.",
+			fault:  fixture.Cut("/chromas"), args: []string{"status", "demo"}, code: exit.Error, want: "cannot read Chroma demo",
+		},
+		"Hangs": {
+			reason: "The API server does not answer in time.",
+			fault:  fixture.Hang("/chromas"), args: []string{"status", "demo", "--request-timeout", "200ms"}, code: exit.TimedOut, want: "no answer within 200ms",
+		},
+		"NoPods": {
+			reason: "What cannot be read is a line in an otherwise complete status.",
+			fault:  fixture.Forbid("/pods"), args: []string{"status", "demo"}, code: exit.Fine, want: `cannot get resource "pods"`,
+		},
+		"EventsHang": {
+			reason: "A part that hangs is cut, and is a line.",
+			fault:  fixture.Hang("/events"), args: []string{"status", "demo", "--request-timeout", "200ms"}, code: exit.Fine, want: "cannot list Event",
+		},
+		"Format": {
+			reason: "An unknown format is a usage error.",
+			args:   []string{"status", "demo", "-o", "toml"}, code: exit.Usage, want: "must be json or yaml or wide or name",
+		},
+		"NoReleases": {
+			reason: "That Vald cannot be read is a note under the table.",
+			fault:  fixture.Forbid("/valdoperatorreleases"), args: []string{"status"}, code: exit.Fine, want: `Note: cannot list ValdOperatorRelease`,
+		},
+		"NoFunctions": {
+			reason: "So is what works on the objects.",
+			fault:  fixture.Forbid("/functions"), args: []string{"status"}, code: exit.Fine, want: `cannot get resource "functions"`,
+		},
+		"Watch": {
+			reason: "Only one object is waited for.", args: []string{"status", "-w", "--timeout", "1m"}, code: exit.Usage, want: "--timeout is for --watch with a name",
+		},
+		"Kind": {reason: "Another kind is a usage error.", args: []string{"status", "pod/x"}, code: exit.Usage, want: "vor/NAME"},
+		"Release": {
+			reason: "A ValdOperatorRelease is found by its short name.", args: []string{"status", "vor/nobody"}, code: exit.Error, want: "ValdOperatorRelease nobody",
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -176,8 +213,10 @@ func TestNameInAllNamespaces(t *testing.T) {
 		code   exit.Code
 		want   string
 	}{
-		"One":  {reason: "The only object with the name is shown.", name: "demo", code: exit.Fine, want: "Chroma default/demo  Ready"},
-		"Many": {reason: "With several, the user has to choose.", copies: []string{"apps"}, name: "demo", code: exit.Error, want: "kubectl chroma status demo -n apps"},
+		"One": {reason: "The only object with the name is shown.", name: "demo", code: exit.Fine, want: "Chroma default/demo  Ready"},
+		"Many": {
+			reason: "With several, the user has to choose.", copies: []string{"apps"}, name: "demo", code: exit.Error, want: "kubectl chroma status demo -n apps",
+		},
 		"None": {reason: "The error says that all namespaces were searched.", name: "nobody", code: exit.Error, want: "no namespace has a Chroma nobody"},
 	}
 	for name, tc := range cases {
@@ -205,11 +244,26 @@ func TestForbiddenObjectIsNotDeleted(t *testing.T) {
 		// want is in the output, and never is not.
 		want, never []string
 	}{
-		"NoPVCs":    {reason: "A PVC that may not be read can be there.", state: "ready", fault: fixture.Forbid("/persistentvolumeclaims"), code: exit.Fine, want: []string{"PVC          demo-1  cannot be read", `cannot get resource "persistentvolumeclaims"`}, never: []string{"does not exist", "PVCLost"}},
-		"PVCHangs":  {reason: "Nor does a read that hangs say that it is gone.", state: "ready", fault: fixture.Hang("/persistentvolumeclaims"), code: exit.Fine, want: []string{"PVC          demo-1  cannot be read"}, never: []string{"does not exist", "PVCLost"}},
-		"PVCBreaks": {reason: "What the cluster has said stands.", state: "pvc-lost", fault: fixture.Break("/persistentvolumeclaims"), code: exit.Unhealthy, want: []string{"PVC          demo-1  cannot be read", "PVCLost"}, never: []string{"demo-1  does not exist"}},
-		"NoPods":    {reason: "A Pod that may not be read can run.", state: "ready", fault: fixture.Forbid("/pods"), code: exit.Fine, want: []string{"Pod          demo-1  cannot be read"}, never: []string{"does not exist", "after the next reconciliation"}},
-		"PodHangs":  {reason: "Nor does a read that hangs say that there is none.", state: "ready", fault: fixture.Hang("/pods"), code: exit.Fine, want: []string{"Pod          demo-1  cannot be read"}, never: []string{"does not exist", "after the next reconciliation"}},
+		"NoPVCs": {
+			reason: "A PVC that may not be read can be there.", state: "ready", fault: fixture.Forbid("/persistentvolumeclaims"), code: exit.Fine,
+			want: []string{"PVC          demo-1  cannot be read", `cannot get resource "persistentvolumeclaims"`}, never: []string{"does not exist", "PVCLost"},
+		},
+		"PVCHangs": {
+			reason: "Nor does a read that hangs say that it is gone.", state: "ready", fault: fixture.Hang("/persistentvolumeclaims"), code: exit.Fine,
+			want: []string{"PVC          demo-1  cannot be read"}, never: []string{"does not exist", "PVCLost"},
+		},
+		"PVCBreaks": {
+			reason: "What the cluster has said stands.", state: "pvc-lost", fault: fixture.Break("/persistentvolumeclaims"), code: exit.Unhealthy,
+			want: []string{"PVC          demo-1  cannot be read", "PVCLost"}, never: []string{"demo-1  does not exist"},
+		},
+		"NoPods": {
+			reason: "A Pod that may not be read can run.", state: "ready", fault: fixture.Forbid("/pods"), code: exit.Fine,
+			want: []string{"Pod          demo-1  cannot be read"}, never: []string{"does not exist", "after the next reconciliation"},
+		},
+		"PodHangs": {
+			reason: "Nor does a read that hangs say that there is none.", state: "ready", fault: fixture.Hang("/pods"), code: exit.Fine,
+			want: []string{"Pod          demo-1  cannot be read"}, never: []string{"does not exist", "after the next reconciliation"},
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -310,7 +364,8 @@ func TestMissingSecret(t *testing.T) {
 		}
 	})
 	got := fixture.Run(t, server, "", "status", "demo", "-n", "default")
-	if !strings.Contains(strings.Join(strings.Fields(got.Out), " "), message) || strings.Contains(got.Out, "stopping") || strings.Contains(got.String(), "cannot") {
+	if !strings.Contains(strings.Join(strings.Fields(got.Out), " "), message) ||
+		strings.Contains(got.Out, "stopping") || strings.Contains(got.String(), "cannot") {
 		t.Errorf("want the message of the function, got:\n%s", got)
 	}
 }

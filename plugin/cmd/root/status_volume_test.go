@@ -27,7 +27,9 @@ func TestStatusShowsVolume(t *testing.T) {
 		free int64
 		want string
 	}{
-		"Full":     {state: chroma.VolumeStatus{State: chroma.VolumeIntact}, purge: true, free: 1, want: "intact, log not kept: completing it needs 15 % of the volume free"},
+		"Full": {
+			state: chroma.VolumeStatus{State: chroma.VolumeIntact}, purge: true, free: 1, want: "intact, log not kept: completing it needs 15 % of the volume free",
+		},
 		"Empty":    {state: chroma.VolumeStatus{State: chroma.VolumeEmpty}, want: "intact, log complete, 2.0 MiB"},
 		"Intact":   {state: chroma.VolumeStatus{State: chroma.VolumeIntact}, want: "intact, log complete, 2.0 MiB"},
 		"NotKept":  {state: chroma.VolumeStatus{State: chroma.VolumeIntact}, purge: true, want: "intact, log not kept"},
@@ -77,13 +79,18 @@ func TestStatusShowsHistorySpaceAndMemory(t *testing.T) {
 		text, json string
 	}{
 		"OlderAgent": {change: func(*report.Volume) {}, text: indexes + "\n", json: `"state": "Intact" }`},
-		"History":    {change: func(v *report.Volume) { v.HistorySince = yesterday }, text: "  History      " + since + "\n\n", json: `"historySince": "2025-12-31T01:00:00Z"`},
+		"History": {
+			change: func(v *report.Volume) { v.HistorySince = yesterday }, text: "  History      " + since + "\n\n", json: `"historySince": "2025-12-31T01:00:00Z"`,
+		},
 		"Shortened": {
 			change: func(v *report.Volume) { v.HistorySince, v.Prepared.HistoryShortened = yesterday, true },
 			text:   since + ", shortened: the volume was short of space\n", json: `"historyShortened": true`,
 		},
-		"NoHistory":    {change: func(v *report.Volume) { v.NotCompacted = "Why." }, text: "  History      none. Why.\n\n", json: `"notCompacted": "Why."`},
-		"NotCompacted": {change: func(v *report.Volume) { v.HistorySince, v.NotCompacted = yesterday, "Why." }, text: since + "\n               Why.\n\n", json: `"notCompacted": "Why."`},
+		"NoHistory": {change: func(v *report.Volume) { v.NotCompacted = "Why." }, text: "  History      none. Why.\n\n", json: `"notCompacted": "Why."`},
+		"NotCompacted": {
+			change: func(v *report.Volume) { v.HistorySince, v.NotCompacted = yesterday, "Why." },
+			text:   since + "\n               Why.\n\n", json: `"notCompacted": "Why."`,
+		},
 		"Compact": {
 			change: func(v *report.Volume) { v.Compact = &report.CompactEstimate{Frees: 1 << 30, Needs: 8 << 30} },
 			text:   "  Compact      would free 1.0 GiB\n", json: `"compact": { "frees": 1073741824, "needs": 8589934592 }`,
@@ -92,7 +99,8 @@ func TestStatusShowsHistorySpaceAndMemory(t *testing.T) {
 			change: func(v *report.Volume) {
 				v.FreePages, v.Compact = 1<<30, &report.CompactEstimate{Frees: 1 << 30, Needs: 9 << 30, Folders: []string{"a.damaged"}}
 			},
-			text: "would free 1.0 GiB, but needs 9.0 GiB of free space outside the database; 1 folder with old indexes can have deleted vectors\n", json: `"folders": [ "a.damaged" ]`,
+			text: "would free 1.0 GiB, but needs 9.0 GiB of free space outside the database; 1 folder with old indexes can have deleted vectors\n",
+			json: `"folders": [ "a.damaged" ]`,
 		},
 		"FreePages": {
 			change: func(v *report.Volume) { v.Free, v.FreePages, v.LogKept = 1<<30, 5<<30, false }, json: `"free": 1073741824, "freePages": 5368709120`,
@@ -145,9 +153,13 @@ func TestStatusShowsHistorySpaceAndMemory(t *testing.T) {
 			change: func(v *report.Volume) { v.IndexMemory, v.DeletedIndexMemory = 400<<20, 300<<20 },
 			text:   "Deleted collections hold 300 MiB of it until a restart.\n", json: `"deletedIndexMemory": 314572800`,
 		},
-		"NoLimit":    {change: func(v *report.Volume) { v.IndexMemory = 9 << 30 }, text: "  Memory       about 9.0 GiB for all indexes\n\n", json: `"indexMemory": 9663676416 }`},
-		"BelowLimit": {change: func(v *report.Volume) { v.IndexMemory = 700e6 }, limit: "1G", text: "for all indexes, limit 954 MiB\n\n", json: `"memoryLimit": 1000000000 }`},
-		"NearLimit":  {change: func(v *report.Volume) { v.IndexMemory = 701e6 }, limit: "1G", text: "limit 954 MiB\n" + killed, json: `"nearMemoryLimit": true`},
+		"NoLimit": {
+			change: func(v *report.Volume) { v.IndexMemory = 9 << 30 }, text: "  Memory       about 9.0 GiB for all indexes\n\n", json: `"indexMemory": 9663676416 }`,
+		},
+		"BelowLimit": {
+			change: func(v *report.Volume) { v.IndexMemory = 700e6 }, limit: "1G", text: "for all indexes, limit 954 MiB\n\n", json: `"memoryLimit": 1000000000 }`,
+		},
+		"NearLimit": {change: func(v *report.Volume) { v.IndexMemory = 701e6 }, limit: "1G", text: "limit 954 MiB\n" + killed, json: `"nearMemoryLimit": true`},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -162,7 +174,8 @@ func TestStatusShowsHistorySpaceAndMemory(t *testing.T) {
 			if got := fixture.Run(t, server, "", "status", "demo", "-n", "default", "--verbose"); !strings.Contains(got.Out, tc.text) {
 				t.Errorf("want %q, got:\n%s", tc.text, got)
 			}
-			if got := fixture.Run(t, server, "", "status", "demo", "-n", "default", "-o", "json"); !strings.Contains(strings.Join(strings.Fields(got.Out), " "), tc.json) {
+			if got := fixture.Run(t, server, "", "status", "demo", "-n", "default", "-o",
+				"json"); !strings.Contains(strings.Join(strings.Fields(got.Out), " "), tc.json) {
 				t.Errorf("want %s, got:\n%s", tc.json, got)
 			}
 		})
@@ -213,7 +226,8 @@ func TestStatusWithoutAnswerOfAgent(t *testing.T) {
 			server.AddAgent("demo-1")
 			server.Fault = tc.fault
 			got := fixture.Run(t, server, "", "status", "demo", "-n", "default", "--request-timeout", "300ms")
-			if got.Code != exit.Fine || strings.Contains(got.Out, "\nVolume\n") || strings.Contains(got.Out, "\nNotes\n") != (tc.note != "") || !strings.Contains(got.Out, tc.note) {
+			if got.Code != exit.Fine || strings.Contains(got.Out, "\nVolume\n") ||
+				strings.Contains(got.Out, "\nNotes\n") != (tc.note != "") || !strings.Contains(got.Out, tc.note) {
 				t.Errorf("\n%s\nwant no volume and the note %q, got:\n%s", tc.reason, tc.note, got)
 			}
 		})
@@ -232,7 +246,8 @@ func TestStatusOfDamagedIndex(t *testing.T) {
 		server := fixture.Serve(t, fixture.Load(t, "ready")...)
 		server.Edit("Chroma", "demo", condition(reason))
 		got := fixture.Run(t, server, "", "status", "demo", "-n", "default")
-		if shown := strings.Contains(got.Out, "Upsert the records"); got.Code != exit.Fine || shown != attention || !strings.Contains(got.Out, "DataIntact=False "+reason) {
+		if shown := strings.Contains(got.Out, "Upsert the records"); got.Code != exit.Fine || shown != attention ||
+			!strings.Contains(got.Out, "DataIntact=False "+reason) {
 			t.Errorf("want the condition %s, and a next step: %t, got:\n%s", reason, attention, got)
 		}
 	}

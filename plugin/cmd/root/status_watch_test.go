@@ -82,21 +82,53 @@ func TestWatchEndsWhenReady(t *testing.T) {
 		code   exit.Code
 		want   string
 	}{
-		"Ready":     {reason: "Nothing is left to do.", state: "ready", code: exit.Fine, want: "Ready"},
-		"Claim":     {reason: "Nothing is left to do behind a claim either.", state: "claim-backed", code: exit.Fine, want: "Ready"},
-		"Release":   {reason: "A ValdOperatorRelease ends as a Chroma does.", state: "vald-completed", code: exit.Fine, want: "Completed"},
-		"Blocked":   {reason: "It serves, and what the spec asks for is held back: that is a refusal.", state: "blocked-downgrade", code: exit.Refused, want: "Downgrade"},
-		"Refused":   {reason: "A growth that the API server refuses is held back, also at a moment when it is tried again.", state: "growth-refused", code: exit.Refused, want: "PVCRefused"},
-		"Creating":  {reason: "What does not happen in time is a timeout.", state: "creating", args: []string{"--timeout", "2s"}, code: exit.TimedOut, want: "0s      Starting the server."},
-		"Changed":   {reason: "A spec that the function has not seen is something to do.", state: "ready", change: wanting, args: []string{"--timeout", "2s"}, code: exit.TimedOut, want: "0s      Waiting for the change to take effect."},
-		"Recorded":  {reason: "The old server is ready, but it will be replaced.", state: "ready", change: recorded, args: []string{"--timeout", "2s"}, code: exit.TimedOut, want: "timed out waiting for"},
-		"Unwritten": {reason: "Who reads the status next has to find the same.", state: "ready", change: unwritten, args: []string{"--timeout", "2s"}, code: exit.TimedOut, want: "timed out waiting for"},
-		"Phase":     {reason: "A status that says Ready and Creating at once confuses.", state: "ready", change: unsaid, args: []string{"--timeout", "2s"}, code: exit.TimedOut, want: "timed out waiting for"},
-		"Deploying": {reason: "The same holds for a ValdOperatorRelease.", state: "vald-completed", change: unsaid, args: []string{"--timeout", "2s"}, code: exit.TimedOut, want: "timed out waiting for"},
-		"Held":      {reason: "A distributed Chroma ends so too.", state: "distributed-downgrade", code: exit.Refused, want: "kubectl chroma allow downgrade demo"},
-		"Allowed":   {reason: "What was allowed and not looked at since is something to do.", state: "distributed-downgrade", change: justAllowed, args: []string{"--timeout", "2s"}, code: exit.TimedOut, want: "The latest change has not taken effect yet."},
-		"Version":   {reason: "So is another version that nobody has looked at.", state: "distributed-ready", change: wanting, args: []string{"--timeout", "2s"}, code: exit.TimedOut, want: "The latest change has not taken effect yet. 52ce844 runs."},
-		"NotCopied": {reason: "A claim's spec that Crossplane has not copied to the composite yet is something to do, although the composite is ready.", state: "claim-backed", change: wanting, args: []string{"--timeout", "2s"}, code: exit.TimedOut, want: "The latest change has not taken effect yet."},
+		"Ready":   {reason: "Nothing is left to do.", state: "ready", code: exit.Fine, want: "Ready"},
+		"Claim":   {reason: "Nothing is left to do behind a claim either.", state: "claim-backed", code: exit.Fine, want: "Ready"},
+		"Release": {reason: "A ValdOperatorRelease ends as a Chroma does.", state: "vald-completed", code: exit.Fine, want: "Completed"},
+		"Blocked": {
+			reason: "It serves, and what the spec asks for is held back: that is a refusal.", state: "blocked-downgrade", code: exit.Refused, want: "Downgrade",
+		},
+		"Refused": {
+			reason: "A growth that the API server refuses is held back, also at a moment when it is tried again.",
+			state:  "growth-refused", code: exit.Refused, want: "PVCRefused",
+		},
+		"Creating": {
+			reason: "What does not happen in time is a timeout.",
+			state:  "creating", args: []string{"--timeout", "2s"}, code: exit.TimedOut, want: "0s      Starting the server.",
+		},
+		"Changed": {
+			reason: "A spec that the function has not seen is something to do.",
+			state:  "ready", change: wanting, args: []string{"--timeout", "2s"}, code: exit.TimedOut, want: "0s      Waiting for the change to take effect.",
+		},
+		"Recorded": {
+			reason: "The old server is ready, but it will be replaced.",
+			state:  "ready", change: recorded, args: []string{"--timeout", "2s"}, code: exit.TimedOut, want: "timed out waiting for",
+		},
+		"Unwritten": {
+			reason: "Who reads the status next has to find the same.",
+			state:  "ready", change: unwritten, args: []string{"--timeout", "2s"}, code: exit.TimedOut, want: "timed out waiting for",
+		},
+		"Phase": {
+			reason: "A status that says Ready and Creating at once confuses.",
+			state:  "ready", change: unsaid, args: []string{"--timeout", "2s"}, code: exit.TimedOut, want: "timed out waiting for",
+		},
+		"Deploying": {
+			reason: "The same holds for a ValdOperatorRelease.",
+			state:  "vald-completed", change: unsaid, args: []string{"--timeout", "2s"}, code: exit.TimedOut, want: "timed out waiting for",
+		},
+		"Held": {reason: "A distributed Chroma ends so too.", state: "distributed-downgrade", code: exit.Refused, want: "kubectl chroma allow downgrade demo"},
+		"Allowed": {
+			reason: "What was allowed and not looked at since is something to do.", state: "distributed-downgrade", change: justAllowed,
+			args: []string{"--timeout", "2s"}, code: exit.TimedOut, want: "The latest change has not taken effect yet.",
+		},
+		"Version": {
+			reason: "So is another version that nobody has looked at.", state: "distributed-ready", change: wanting, args: []string{"--timeout", "2s"},
+			code: exit.TimedOut, want: "The latest change has not taken effect yet. 52ce844 runs.",
+		},
+		"NotCopied": {
+			reason: "A claim's spec that Crossplane has not copied to the composite yet is something to do, although the composite is ready.",
+			state:  "claim-backed", change: wanting, args: []string{"--timeout", "2s"}, code: exit.TimedOut, want: "The latest change has not taken effect yet.",
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

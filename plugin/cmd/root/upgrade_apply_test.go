@@ -44,17 +44,24 @@ func TestApply(t *testing.T) {
 	}
 	newer := func(more ...string) []string { return append(args("--image", repository+"1.5.10"), more...) }
 	cases := map[string]fixture.Change{
-		"Allowed":  {Reason: "The command applies only the image.", State: "ready", Args: newer("--yes"), Writes: 1},
-		"Same":     {Reason: "The running image can be set again.", State: "ready", Args: args("--image", repository+"1.5.9", "--yes"), Writes: 1},
-		"Refused":  {Reason: "A refused image changes nothing.", State: "ready", Args: args("--image", repository+"1.5.8", "--yes"), Code: exit.Refused},
-		"Format":   {Reason: "An image with an older data format is refused too.", State: "ready", Args: args("--image", repository+"1.4.1", "--yes"), Code: exit.Refused},
+		"Allowed": {Reason: "The command applies only the image.", State: "ready", Args: newer("--yes"), Writes: 1},
+		"Same":    {Reason: "The running image can be set again.", State: "ready", Args: args("--image", repository+"1.5.9", "--yes"), Writes: 1},
+		"Refused": {Reason: "A refused image changes nothing.", State: "ready", Args: args("--image", repository+"1.5.8", "--yes"), Code: exit.Refused},
+		"Format": {
+			Reason: "An image with an older data format is refused too.", State: "ready", Args: args("--image", repository+"1.4.1", "--yes"), Code: exit.Refused,
+		},
 		"Incident": {Reason: "No server is replaced while the version of the data is unknown.", State: "incident", Args: newer("--yes"), Code: exit.Refused},
-		"SetBack":  {Reason: "A refused image can be changed back to the running one.", State: "blocked-downgrade", Args: args("--image", repository+"1.5.9", "--yes"), Writes: 1},
+		"SetBack": {
+			Reason: "A refused image can be changed back to the running one.", State: "blocked-downgrade", Args: args("--image", repository+"1.5.9", "--yes"), Writes: 1,
+		},
 		"NeverRan": {Reason: "There is no old image, and no way back.", State: "unschedulable", Args: args("--image", repository+"1.5.8", "--yes"), Writes: 1},
 		"NotAsked": {Reason: "Without a terminal, --yes is required.", State: "ready", Args: newer(), Code: exit.Usage},
 		"Client":   {Reason: "A client-side dry run changes nothing.", State: "ready", Args: newer("--dry-run", "client")},
 		"Server":   {Reason: "A server-side dry run changes nothing.", State: "ready", Args: newer("--dry-run", "server")},
-		"Notes":    {Reason: "The command prints what it could not read before it asks.", State: "ready", Args: newer("--yes"), Fault: fixture.Forbid("/compositionrevisions/"), Want: "note: the plugin assumes the default settings of the function", Writes: 1},
+		"Notes": {
+			Reason: "The command prints what it could not read before it asks.", State: "ready", Args: newer("--yes"), Fault: fixture.Forbid("/compositionrevisions/"),
+			Want: "note: the plugin assumes the default settings of the function", Writes: 1,
+		},
 		"GitOps": {
 			Reason: "A GitOps controller would restore the old image. --yes does not override that.", State: "ready", Before: argo, Args: newer("--yes"),
 			Code: exit.Refused, Want: "argocd-controller will undo this change",
@@ -64,7 +71,10 @@ func TestApply(t *testing.T) {
 			Code: exit.Refused, Want: "Downgrade",
 		},
 		"GitOpsDry": {Reason: "A dry run reports the controller too.", State: "ready", Before: argo, Args: newer("--dry-run", "server"), Code: exit.Refused},
-		"Forced":    {Reason: "--force-conflicts changes the image although a controller writes it.", State: "ready", Before: argo, Args: newer("--yes", "--force-conflicts"), Writes: 1},
+		"Forced": {
+			Reason: "--force-conflicts changes the image although a controller writes it.",
+			State:  "ready", Before: argo, Args: newer("--yes", "--force-conflicts"), Writes: 1,
+		},
 		"Claim":     {Reason: "The command changes the claim.", State: "claim-backed", Args: newer("--yes"), Writes: 1},
 		"Vectors":   {Reason: "A distributed Chroma has a version instead of an image.", State: "distributed-ready", Args: newer("--yes"), Code: exit.Usage},
 		"Unwritten": {Reason: "The API server refuses the change.", State: "ready", Args: newer("--yes"), Fault: patch(fixture.Forbid("/")), Code: exit.Error},

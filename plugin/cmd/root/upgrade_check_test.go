@@ -80,7 +80,8 @@ func TestQuotaRefusesCheckAndPlan(t *testing.T) {
 func TestVersionMeansCurrentRepository(t *testing.T) {
 	skip.Below(t, level.Merge)
 	for _, command := range [][]string{{"check"}, {"plan"}, {"apply", "--check-registry=false", "--dry-run=client"}} {
-		got := fixture.Run(t, fixture.Serve(t, fixture.Load(t, "ready")...), "", append([]string{"upgrade", command[0], "demo", "-n", "default", "--image", "1.5.10"}, command[1:]...)...)
+		got := fixture.Run(t, fixture.Serve(t, fixture.Load(t, "ready")...), "",
+			append([]string{"upgrade", command[0], "demo", "-n", "default", "--image", "1.5.10"}, command[1:]...)...)
 		if !strings.Contains(got.Out+got.Err, repository+"1.5.10") || got.Code != exit.Fine {
 			t.Errorf("%s: want %s1.5.10, got:\n%s", command[0], repository, got)
 		}
@@ -152,9 +153,14 @@ func TestFailedCheckDoesNotStopOthers(t *testing.T) {
 		fault  fixture.Fault
 		want   string
 	}{
-		"Forbidden":   {reason: "A namespace that cannot be read.", change: same, fault: fixture.Forbid("/namespaces/other/persistentvolumeclaims"), want: `cannot get resource "persistentvolumeclaims"`},
-		"Broken":      {reason: "A read that fails.", change: same, fault: fixture.Break("/namespaces/other/persistentvolumeclaims"), want: "etcd has no leader"},
-		"Undecodable": {reason: "A spec that is of another version.", change: func(spec map[string]any) { spec["storage"] = "10Gi" }, want: "cannot read Chroma demo"},
+		"Forbidden": {
+			reason: "A namespace that cannot be read.",
+			change: same, fault: fixture.Forbid("/namespaces/other/persistentvolumeclaims"), want: `cannot get resource "persistentvolumeclaims"`,
+		},
+		"Broken": {reason: "A read that fails.", change: same, fault: fixture.Break("/namespaces/other/persistentvolumeclaims"), want: "etcd has no leader"},
+		"Undecodable": {
+			reason: "A spec that is of another version.", change: func(spec map[string]any) { spec["storage"] = "10Gi" }, want: "cannot read Chroma demo",
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -201,15 +207,44 @@ func TestCheckOfFiles(t *testing.T) {
 		want   map[string]verdict
 		note   string
 	}{
-		"Image":       {reason: "The image of the file counts.", files: []string{demo("", "image: '"+repository+"1.4.1'")}, code: exit.Refused, want: map[string]verdict{"demo": {false, "DowngradeChangesFormat", repository + "1.4.1"}}},
-		"Annotations": {reason: "So do the annotations of the file, which come with the image in one request.", files: []string{demo(downgrade+", "+format, "image: '"+repository+"1.4.1'")}, want: map[string]verdict{"demo": {true, "DowngradeAllowed", repository + "1.4.1"}}},
-		"Claim":       {reason: "Behind a claim they count too: Crossplane copies them.", state: "claim-backed", files: []string{demo(downgrade, "image: '"+repository+"1.5.8'")}, want: map[string]verdict{"demo": {true, "DowngradeAllowed", repository + "1.5.8"}}},
-		"Product":     {reason: "So does the product of the file.", files: []string{demo("", "product: vecturadb, image: '"+repository+"1.5.9'")}, code: exit.Refused, want: map[string]verdict{"demo": {false, "ProductMismatch", repository + "1.5.9"}}},
-		"NoImage":     {reason: "A file without an image asks for the default that the Chroma keeps.", files: []string{demo("", "storage: {size: 10Gi}")}, want: map[string]verdict{"demo": {true, "NotBlocked", repository + "1.5.9"}}},
-		"New":         {reason: "One that is not there yet has no data.", files: []string{header + "metadata: {name: next}\nspec: {storage: {size: 1Gi}}\n"}, want: map[string]verdict{"next": {true, "NotBlocked", repository + "1.5.9"}}},
-		"Flag":        {reason: "The flag goes before the files.", files: []string{demo("", "image: '"+repository+"1.5.9'")}, args: []string{"--image", repository + "1.5.8"}, code: exit.Refused, want: map[string]verdict{"demo": {false, "Downgrade", repository + "1.5.8"}}},
-		"Distributed": {reason: "A distributed Chroma in the folder is left out, and the others are checked.", files: []string{distributed, demo("", "image: '"+repository+"1.5.9'")}, want: map[string]verdict{"demo": {true, "NotBlocked", repository + "1.5.9"}}, note: "default/vectors is not checked"},
-		"OnlyThat":    {reason: "A folder of distributed ones has nothing to check, which is no error.", files: []string{distributed}, want: map[string]verdict{}, note: "default/vectors is not checked"},
+		"Image": {
+			reason: "The image of the file counts.", files: []string{demo("", "image: '"+repository+"1.4.1'")}, code: exit.Refused,
+			want: map[string]verdict{"demo": {false, "DowngradeChangesFormat", repository + "1.4.1"}},
+		},
+		"Annotations": {
+			reason: "So do the annotations of the file, which come with the image in one request.",
+			files:  []string{demo(downgrade+", "+format, "image: '"+repository+"1.4.1'")},
+			want:   map[string]verdict{"demo": {true, "DowngradeAllowed", repository + "1.4.1"}},
+		},
+		"Claim": {
+			reason: "Behind a claim they count too: Crossplane copies them.", state: "claim-backed", files: []string{demo(downgrade, "image: '"+repository+"1.5.8'")},
+			want: map[string]verdict{"demo": {true, "DowngradeAllowed", repository + "1.5.8"}},
+		},
+		"Product": {
+			reason: "So does the product of the file.", files: []string{demo("", "product: vecturadb, image: '"+repository+"1.5.9'")},
+			code: exit.Refused, want: map[string]verdict{"demo": {false, "ProductMismatch", repository + "1.5.9"}},
+		},
+		"NoImage": {
+			reason: "A file without an image asks for the default that the Chroma keeps.",
+			files:  []string{demo("", "storage: {size: 10Gi}")}, want: map[string]verdict{"demo": {true, "NotBlocked", repository + "1.5.9"}},
+		},
+		"New": {
+			reason: "One that is not there yet has no data.", files: []string{header + "metadata: {name: next}\nspec: {storage: {size: 1Gi}}\n"},
+			want: map[string]verdict{"next": {true, "NotBlocked", repository + "1.5.9"}},
+		},
+		"Flag": {
+			reason: "The flag goes before the files.", files: []string{demo("", "image: '"+repository+"1.5.9'")}, args: []string{"--image", repository + "1.5.8"},
+			code: exit.Refused, want: map[string]verdict{"demo": {false, "Downgrade", repository + "1.5.8"}},
+		},
+		"Distributed": {
+			reason: "A distributed Chroma in the folder is left out, and the others are checked.",
+			files:  []string{distributed, demo("", "image: '"+repository+"1.5.9'")},
+			want:   map[string]verdict{"demo": {true, "NotBlocked", repository + "1.5.9"}}, note: "default/vectors is not checked",
+		},
+		"OnlyThat": {
+			reason: "A folder of distributed ones has nothing to check, which is no error.",
+			files:  []string{distributed}, want: map[string]verdict{}, note: "default/vectors is not checked",
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -251,7 +286,8 @@ func TestCheckOfManyAsATable(t *testing.T) {
 	server := fixture.Serve(t, fixture.Load(t, "ready")...)
 	golden.Compare(t, "upgrade/check/table.txt", fixture.Run(t, server, "", "upgrade", "check", "-A", "--image", repository+"1.5.8").String())
 	file := header + "metadata: {name: demo, namespace: default}\nspec: {image: '" + repository + "1.4.1', storage: {size: 10Gi}}\n"
-	golden.Compare(t, "upgrade/check/distributed-table.txt", fixture.Run(t, fixture.Serve(t, fixture.Load(t, "distributed-ready")...), "", "upgrade", "check", "-A", "--image", repository+"1.5.8").String())
+	golden.Compare(t, "upgrade/check/distributed-table.txt",
+		fixture.Run(t, fixture.Serve(t, fixture.Load(t, "distributed-ready")...), "", "upgrade", "check", "-A", "--image", repository+"1.5.8").String())
 	golden.Compare(t, "upgrade/check/file.txt", fixture.Run(t, server, file, "upgrade", "check", "-f", "-").String())
 }
 

@@ -100,7 +100,9 @@ type outcome struct {
 func (f fleet) apply(want outcome, args ...string) fixture.Result {
 	f.t.Helper()
 	before := len(f.Server.Changes())
-	result := f.Command(append([]string{"upgrade", "apply", "-A", "--image", "1.5.9", "--check-registry=false", "--yes", "-o", "json", "--timeout", "5m"}, args...)...)
+	result := f.Command(append([]string{
+		"upgrade", "apply", "-A", "--image", "1.5.9", "--check-registry=false", "--yes", "-o", "json", "--timeout", "5m",
+	}, args...)...)
 	var list v1.UpgradeResultList
 	if err := json.Unmarshal([]byte(result.Out), &list); err != nil {
 		f.t.Fatalf("%v: %s", err, result)
@@ -195,7 +197,8 @@ func TestFleetStartsNothingBesideProblem(t *testing.T) {
 	volume := f.Volume(f.Get(cluster.PersistentVolumeClaim(), "one", "b-1").GetUID())
 	volume.Damaged, volume.LogKept = true, false
 	f.apply(outcome{
-		Code: exit.Unhealthy, States: []string{"one/a Upgraded", "one/b Failed IndexDamaged", "one/c Upgraded", "one/d Pending"}, Written: []string{"one/a", "one/b", "one/c"},
+		Code: exit.Unhealthy, States: []string{"one/a Upgraded", "one/b Failed IndexDamaged", "one/c Upgraded", "one/d Pending"},
+		Written: []string{"one/a", "one/b", "one/c"},
 	}, "--parallel", "2")
 	f.apply(outcome{States: []string{"one/a Current", "one/c Current", "one/d Upgraded"}, Written: []string{"one/d"}}, "-l", "name!=b")
 }

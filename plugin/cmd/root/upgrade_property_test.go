@@ -156,7 +156,8 @@ func disagree(check v1.UpgradeCheck, function v1.Condition) string {
 	if same && check.Allowed == (function.Status != "True") {
 		return ""
 	}
-	return fmt.Sprintf("%s: the plugin says %s (allowed: %v), the function %s (blocked: %s)", check.To, check.Reason, check.Allowed, function.Reason, function.Status)
+	return fmt.Sprintf("%s: the plugin says %s (allowed: %v), the function %s (blocked: %s)",
+		check.To, check.Reason, check.Allowed, function.Reason, function.Status)
 }
 
 // TestCheckGivesReasonOfFunction asks the plugin first, and then does it in the cluster.

@@ -51,11 +51,24 @@ func TestTagIsResolved(t *testing.T) {
 		want     string
 		not      string
 	}{
-		"There":        {reason: "A tag that exists prints nothing.", registry: held, tag: "1.5.10", want: "chroma default/demo applied", not: "cannot check"},
-		"NotThere":     {reason: "A tag that the registry does not have would stop the server and start none.", registry: held, tag: "1.5.11", code: exit.Refused, want: "the registry does not have"},
-		"NotAsked":     {reason: "The check can be skipped.", registry: held, tag: "1.5.11", args: []string{"--check-registry=false"}, want: "chroma default/demo applied", not: "cannot check"},
-		"NoRepository": {reason: "A missing repository has no tag.", registry: func(t *testing.T) string { return serve(t, registry.New(registry.Logger(log.New(io.Discard, "", 0)))) }, tag: "1.5.10", code: exit.Refused, want: "the registry does not have"},
-		"Unreachable":  {reason: "A registry that cannot be reached from here may be reached by the node.", registry: func(*testing.T) string { return "127.0.0.1:1" }, tag: "1.5.10", want: "cannot check whether the registry has the image"},
+		"There": {reason: "A tag that exists prints nothing.", registry: held, tag: "1.5.10", want: "chroma default/demo applied", not: "cannot check"},
+		"NotThere": {
+			reason:   "A tag that the registry does not have would stop the server and start none.",
+			registry: held, tag: "1.5.11", code: exit.Refused, want: "the registry does not have",
+		},
+		"NotAsked": {
+			reason:   "The check can be skipped.",
+			registry: held, tag: "1.5.11", args: []string{"--check-registry=false"}, want: "chroma default/demo applied", not: "cannot check",
+		},
+		"NoRepository": {
+			reason:   "A missing repository has no tag.",
+			registry: func(t *testing.T) string { return serve(t, registry.New(registry.Logger(log.New(io.Discard, "", 0)))) },
+			tag:      "1.5.10", code: exit.Refused, want: "the registry does not have",
+		},
+		"Unreachable": {
+			reason:   "A registry that cannot be reached from here may be reached by the node.",
+			registry: func(*testing.T) string { return "127.0.0.1:1" }, tag: "1.5.10", want: "cannot check whether the registry has the image",
+		},
 		"Private": {reason: "A registry that needs credentials may also be reachable from the node.", registry: func(t *testing.T) string {
 			return serve(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusForbidden) }))
 		}, tag: "1.5.10", want: "cannot check whether the registry has the image"},
@@ -78,7 +91,8 @@ func TestTagIsResolved(t *testing.T) {
 			}
 			server := fixture.Serve(t, objects...)
 			server.RealTime = true
-			got := fixture.Run(t, server, "", append([]string{"upgrade", "apply", "demo", "-n", "default", "--yes", "--image", host + "/chroma:" + tc.tag}, tc.args...)...)
+			got := fixture.Run(t, server, "",
+				append([]string{"upgrade", "apply", "demo", "-n", "default", "--yes", "--image", host + "/chroma:" + tc.tag}, tc.args...)...)
 			if got.Code != tc.code || !strings.Contains(got.Out+got.Err, tc.want) || (tc.not != "" && strings.Contains(got.Err, tc.not)) {
 				t.Errorf("\n%s\nwant exit code %d and %q, got:\n%s", tc.reason, tc.code, tc.want, got)
 			}

@@ -35,14 +35,36 @@ func TestTrialPod(t *testing.T) {
 		want   string
 		not    string
 	}{
-		"Policy":       {reason: "A policy of the namespace refuses the Pod.", fault: answer(http.StatusForbidden, metav1.StatusReasonForbidden, `pods "demo-1-try" is forbidden: violates PodSecurity "restricted:latest"`), code: exit.Refused, want: "would refuse the new Pod, so " + stopped},
-		"Invalid":      {reason: "An invalid Pod is refused.", fault: answer(http.StatusUnprocessableEntity, metav1.StatusReasonInvalid, `Pod "demo-1-try" is invalid`), code: exit.Refused, want: "would refuse the new Pod"},
-		"Webhook":      {reason: "A webhook refuses with any code.", fault: answer(http.StatusTeapot, "", `admission webhook "images.example.org" denied the request: not signed`), code: exit.Refused, want: "not signed"},
-		"NoPermission": {reason: "Without permission to create Pods, the command cannot test the new Pod.", fault: post(fixture.Forbid("/pods")), code: exit.Error, want: "cannot try the new Pod, so " + stopped, not: "would refuse"},
-		"Broken":       {reason: "An error of the API server is not a refusal.", fault: post(fixture.Break("/pods")), code: exit.Error, want: "cannot try the new Pod", not: "would refuse"},
-		"Hangs":        {reason: "The API server does not answer in time.", fault: post(fixture.Hang("/pods")), code: exit.TimedOut, want: "no answer within", not: "would refuse"},
-		"Quota":        {reason: "The quota also counts the running Pod, so this is not a refusal.", fault: answer(http.StatusForbidden, metav1.StatusReasonForbidden, `pods "demo-1-try" is forbidden: exceeded quota: few`), want: "no room for a second Pod"},
-		"Possible":     {reason: "The new Pod is valid.", want: "chroma default/demo applied"},
+		"Policy": {
+			reason: "A policy of the namespace refuses the Pod.",
+			fault:  answer(http.StatusForbidden, metav1.StatusReasonForbidden, `pods "demo-1-try" is forbidden: violates PodSecurity "restricted:latest"`),
+			code:   exit.Refused, want: "would refuse the new Pod, so " + stopped,
+		},
+		"Invalid": {
+			reason: "An invalid Pod is refused.",
+			fault:  answer(http.StatusUnprocessableEntity, metav1.StatusReasonInvalid, `Pod "demo-1-try" is invalid`),
+			code:   exit.Refused, want: "would refuse the new Pod",
+		},
+		"Webhook": {
+			reason: "A webhook refuses with any code.",
+			fault:  answer(http.StatusTeapot, "", `admission webhook "images.example.org" denied the request: not signed`), code: exit.Refused, want: "not signed",
+		},
+		"NoPermission": {
+			reason: "Without permission to create Pods, the command cannot test the new Pod.",
+			fault:  post(fixture.Forbid("/pods")), code: exit.Error, want: "cannot try the new Pod, so " + stopped, not: "would refuse",
+		},
+		"Broken": {
+			reason: "An error of the API server is not a refusal.",
+			fault:  post(fixture.Break("/pods")), code: exit.Error, want: "cannot try the new Pod", not: "would refuse",
+		},
+		"Hangs": {
+			reason: "The API server does not answer in time.", fault: post(fixture.Hang("/pods")), code: exit.TimedOut, want: "no answer within", not: "would refuse",
+		},
+		"Quota": {
+			reason: "The quota also counts the running Pod, so this is not a refusal.",
+			fault:  answer(http.StatusForbidden, metav1.StatusReasonForbidden, `pods "demo-1-try" is forbidden: exceeded quota: few`), want: "no room for a second Pod",
+		},
+		"Possible": {reason: "The new Pod is valid.", want: "chroma default/demo applied"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -78,7 +100,8 @@ func TestTriedPodIsValid(t *testing.T) {
 		}
 	}
 	server := fixture.Serve(t, objects...)
-	if got := fixture.Run(t, server, "", "upgrade", "apply", "demo", "-n", "default", "--check-registry=false", "--image", repository+"1.5.10", "--yes"); got.Code != exit.Fine {
+	if got := fixture.Run(t, server, "", "upgrade", "apply", "demo", "-n", "default", "--check-registry=false",
+		"--image", repository+"1.5.10", "--yes"); got.Code != exit.Fine {
 		t.Fatal(got)
 	}
 	type pod struct {

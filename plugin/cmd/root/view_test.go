@@ -141,7 +141,8 @@ func TestEventsOfCompositeInOtherNamespace(t *testing.T) {
 func TestEventsOfAPredecessor(t *testing.T) {
 	event := func(kind, name, uid, at string) *unstructured.Unstructured {
 		return &unstructured.Unstructured{Object: map[string]any{
-			"apiVersion": "v1", "kind": "Event", "metadata": map[string]any{"namespace": "default", "name": kind + uid}, "reason": uid, "type": "Normal", "lastTimestamp": at,
+			"apiVersion": "v1", "kind": "Event", "metadata": map[string]any{"namespace": "default", "name": kind + uid},
+			"reason": uid, "type": "Normal", "lastTimestamp": at,
 			"involvedObject": map[string]any{"kind": kind, "name": name, "namespace": "default", "uid": uid},
 		}}
 	}

@@ -17,18 +17,19 @@ func TestAcceptAtTerminal(t *testing.T) {
 		pvc.SetUID("restored")
 		s.Add(pvc)
 	}
-	fixture.Question{State: "pvc-lost", Args: []string{"volume", "accept", "demo", "--new"}, Text: "Start chroma default/demo with an empty PVC?"}.Test(t, map[string]fixture.Reply{
-		"Yes": {Reason: "The user answers yes.", Answer: "yes", Want: "chroma default/demo changed", Writes: 1},
-		"No":  {Reason: "The user answers no.", Answer: "no", Code: exit.Error, Want: "not confirmed: nothing was changed"},
-		"Restored": {
-			Reason: "The PVC was restored after the question, so the Chroma does not start without it.", Meanwhile: restored,
-			Answer: "y", Code: exit.Refused, Want: "PVC demo-1 exists",
-		},
-		"Found": {Reason: "The lost PVC exists again after the question, so the Chroma does not start without it.", Meanwhile: func(s *fixture.Server) {
-			restored(s)
-			s.Edit("Chroma", "demo", func(u *unstructured.Unstructured) {
-				_ = unstructured.SetNestedField(u.Object, "restored", "status", "pvcUID")
-			})
-		}, Answer: "y", Code: exit.Refused, Want: "it is not lost"},
-	})
+	fixture.Question{State: "pvc-lost", Args: []string{"volume", "accept", "demo", "--new"}, Text: "Start chroma default/demo with an empty PVC?"}.Test(t,
+		map[string]fixture.Reply{
+			"Yes": {Reason: "The user answers yes.", Answer: "yes", Want: "chroma default/demo changed", Writes: 1},
+			"No":  {Reason: "The user answers no.", Answer: "no", Code: exit.Error, Want: "not confirmed: nothing was changed"},
+			"Restored": {
+				Reason: "The PVC was restored after the question, so the Chroma does not start without it.", Meanwhile: restored,
+				Answer: "y", Code: exit.Refused, Want: "PVC demo-1 exists",
+			},
+			"Found": {Reason: "The lost PVC exists again after the question, so the Chroma does not start without it.", Meanwhile: func(s *fixture.Server) {
+				restored(s)
+				s.Edit("Chroma", "demo", func(u *unstructured.Unstructured) {
+					_ = unstructured.SetNestedField(u.Object, "restored", "status", "pvcUID")
+				})
+			}, Answer: "y", Code: exit.Refused, Want: "it is not lost"},
+		})
 }

@@ -13,12 +13,15 @@ import (
 func TestAccept(t *testing.T) {
 	args := func(more ...string) []string { return append([]string{"volume", "accept", "demo"}, more...) }
 	cases := map[string]fixture.Change{
-		"New":       {Reason: "The annotation has the UID of the lost PVC.", State: "pvc-lost", Args: args("--new", "--yes"), Writes: 1},
-		"Nothing":   {Reason: "A missing PVC cannot be used.", State: "pvc-lost", Args: args("--yes"), Code: exit.Refused},
-		"NotLost":   {Reason: "A PVC that is not lost needs no acceptance.", State: "ready", Args: args("--new", "--yes"), Code: exit.Refused},
-		"NoPVC":     {Reason: "A Chroma that never had a PVC has lost none.", State: "no-status", Args: args("--new", "--yes"), Code: exit.Refused},
-		"NotAsked":  {Reason: "Without a terminal, --yes is required.", State: "pvc-lost", Args: args("--new"), Code: exit.Usage},
-		"Forbidden": {Reason: "The missing permission is named.", State: "pvc-lost", Args: args("--new", "--yes"), Fault: fixture.Forbid("/chromas"), Code: exit.Error, Want: `cannot get resource "chromas"`},
+		"New":      {Reason: "The annotation has the UID of the lost PVC.", State: "pvc-lost", Args: args("--new", "--yes"), Writes: 1},
+		"Nothing":  {Reason: "A missing PVC cannot be used.", State: "pvc-lost", Args: args("--yes"), Code: exit.Refused},
+		"NotLost":  {Reason: "A PVC that is not lost needs no acceptance.", State: "ready", Args: args("--new", "--yes"), Code: exit.Refused},
+		"NoPVC":    {Reason: "A Chroma that never had a PVC has lost none.", State: "no-status", Args: args("--new", "--yes"), Code: exit.Refused},
+		"NotAsked": {Reason: "Without a terminal, --yes is required.", State: "pvc-lost", Args: args("--new"), Code: exit.Usage},
+		"Forbidden": {
+			Reason: "The missing permission is named.",
+			State:  "pvc-lost", Args: args("--new", "--yes"), Fault: fixture.Forbid("/chromas"), Code: exit.Error, Want: `cannot get resource "chromas"`,
+		},
 		"Replaced": {
 			Reason: "The command accepts the existing PVC with its UID.", State: "pvc-replaced", Args: args("--yes"),
 			Writes: 1,
@@ -33,7 +36,8 @@ func TestAccept(t *testing.T) {
 			Code: exit.Error,
 		},
 		"Hangs": {
-			Reason: "The API server does not answer in time about the PVC.", State: "ready", Args: args("--new", "--yes", "--request-timeout", "1s"), Fault: fixture.Hang("/persistentvolumeclaims"),
+			Reason: "The API server does not answer in time about the PVC.",
+			State:  "ready", Args: args("--new", "--yes", "--request-timeout", "1s"), Fault: fixture.Hang("/persistentvolumeclaims"),
 			Code: exit.TimedOut,
 		},
 		"Client": {Reason: "A client-side dry run prints the change.", State: "pvc-lost", Args: args("--new", "--dry-run", "client")},
@@ -43,12 +47,18 @@ func TestAccept(t *testing.T) {
 			Before: func(s *fixture.Server) { s.Edit("PersistentVolumeClaim", "demo-1", nil) },
 		},
 		"CompositeUnread": {
-			Reason: "The status of the claim can be outdated.", State: "claim-backed", Args: args("--new", "--yes"), Fault: fixture.Forbid("/xchromas"), Code: exit.Error,
+			Reason: "The status of the claim can be outdated.",
+			State:  "claim-backed", Args: args("--new", "--yes"), Fault: fixture.Forbid("/xchromas"), Code: exit.Error,
 			Before: func(s *fixture.Server) { s.Edit("PersistentVolumeClaim", "demo-1", nil) },
 		},
-		"BeingDeleted":    {Reason: "A PVC that is being deleted cannot be accepted.", State: "pvc-replaced", Before: beingDeleted, Args: args("--yes"), Code: exit.Refused},
-		"NewBeingDeleted": {Reason: "--new is also refused while the PVC is being deleted.", State: "pvc-replaced", Before: beingDeleted, Args: args("--new", "--yes"), Code: exit.Refused},
-		"Distributed":     {Reason: "A distributed Chroma has no PVC with its data.", State: "distributed-ready", Args: args("--new", "--yes"), Code: exit.Refused},
+		"BeingDeleted": {
+			Reason: "A PVC that is being deleted cannot be accepted.", State: "pvc-replaced", Before: beingDeleted, Args: args("--yes"), Code: exit.Refused,
+		},
+		"NewBeingDeleted": {
+			Reason: "--new is also refused while the PVC is being deleted.",
+			State:  "pvc-replaced", Before: beingDeleted, Args: args("--new", "--yes"), Code: exit.Refused,
+		},
+		"Distributed": {Reason: "A distributed Chroma has no PVC with its data.", State: "distributed-ready", Args: args("--new", "--yes"), Code: exit.Refused},
 		"Unwritten": {
 			Reason: "The API server refuses the change.", State: "pvc-lost", Args: args("--new", "--yes"), Fault: fixture.Writing(fixture.Forbid("/")),
 			Code: exit.Error, Want: `cannot patch resource "chromas"`,

@@ -26,14 +26,20 @@ func TestList(t *testing.T) {
 func TestAdopt(t *testing.T) {
 	args := func(more ...string) []string { return append([]string{"volume", "adopt"}, more...) }
 	cases := map[string]fixture.Change{
-		"Retained":  {Reason: "An unused PVC gets the labels of the new Chroma.", State: "retained", Args: args("demo-1", "--yes"), Writes: 1},
-		"InUse":     {Reason: "A PVC in use is refused. The error lists what uses it.", State: "ready", Args: args("demo-1"), Code: exit.Refused},
-		"OtherName": {Reason: "A PVC with another name must be cloned first.", State: "retained", Args: args("backup"), Before: backup, Code: exit.Refused, Want: "uses only the PVC NAME-1"},
-		"Absent":    {Reason: "A missing PVC is an error.", State: "retained", Args: args("nobody-1"), Code: exit.Error},
-		"Client":    {Reason: "A client-side dry run prints the change.", State: "retained", Args: args("demo-1", "--dry-run", "client")},
-		"Server":    {Reason: "A server-side dry run does not suggest the next step.", State: "retained", Args: args("demo-1", "--dry-run", "server")},
-		"Unread":    {Reason: "Pods that cannot be read may use the PVC.", State: "retained", Args: args("demo-1"), Fault: fixture.Forbid("/pods"), Code: exit.Error},
-		"Unwritten": {Reason: "The API server refuses the change.", State: "retained", Args: args("demo-1", "--yes"), Fault: fixture.Writing(fixture.Forbid("/")), Code: exit.Error},
+		"Retained": {Reason: "An unused PVC gets the labels of the new Chroma.", State: "retained", Args: args("demo-1", "--yes"), Writes: 1},
+		"InUse":    {Reason: "A PVC in use is refused. The error lists what uses it.", State: "ready", Args: args("demo-1"), Code: exit.Refused},
+		"OtherName": {
+			Reason: "A PVC with another name must be cloned first.",
+			State:  "retained", Args: args("backup"), Before: backup, Code: exit.Refused, Want: "uses only the PVC NAME-1",
+		},
+		"Absent": {Reason: "A missing PVC is an error.", State: "retained", Args: args("nobody-1"), Code: exit.Error},
+		"Client": {Reason: "A client-side dry run prints the change.", State: "retained", Args: args("demo-1", "--dry-run", "client")},
+		"Server": {Reason: "A server-side dry run does not suggest the next step.", State: "retained", Args: args("demo-1", "--dry-run", "server")},
+		"Unread": {Reason: "Pods that cannot be read may use the PVC.", State: "retained", Args: args("demo-1"), Fault: fixture.Forbid("/pods"), Code: exit.Error},
+		"Unwritten": {
+			Reason: "The API server refuses the change.",
+			State:  "retained", Args: args("demo-1", "--yes"), Fault: fixture.Writing(fixture.Forbid("/")), Code: exit.Error,
+		},
 		"Elsewhere": {
 			Reason: "Without permission for other namespaces, the command prints a note.", State: "retained", Args: args("demo-1", "--yes"), Fault: elsewhere,
 			Writes: 1,
@@ -77,9 +83,10 @@ func TestAdoptRefusesUsedPVC(t *testing.T) {
 				"kind": "PersistentVolumeClaim", "metadata": map[string]any{"name": "demo-1", "namespace": "default"},
 			}}},
 		})},
-		"Owner": {reason: "The PVC would be deleted together with its owner.", want: "deleted together with its owner, ConfigMap keeper", edit: func(pvc *unstructured.Unstructured) {
-			pvc.SetOwnerReferences([]metav1.OwnerReference{{APIVersion: "v1", Kind: "ConfigMap", Name: "keeper", UID: "1"}})
-		}},
+		"Owner": {reason: "The PVC would be deleted together with its owner.",
+			want: "deleted together with its owner, ConfigMap keeper", edit: func(pvc *unstructured.Unstructured) {
+				pvc.SetOwnerReferences([]metav1.OwnerReference{{APIVersion: "v1", Kind: "ConfigMap", Name: "keeper", UID: "1"}})
+			}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -56,5 +56,6 @@ func TestFailedWriteIsReported(t *testing.T) {
 
 // lasting writes change something: no dry run, and no question to the API server that is asked by writing.
 func lasting(method, path, query string) bool {
-	return method != http.MethodGet && !strings.Contains(query, "dryRun") && !strings.Contains(path, "/authorization.k8s.io/") && !strings.Contains(path, "/proxy/")
+	return method != http.MethodGet && !strings.Contains(query, "dryRun") &&
+		!strings.Contains(path, "/authorization.k8s.io/") && !strings.Contains(path, "/proxy/")
 }

@@ -59,7 +59,8 @@ func (k keyring) newApplication(ctx context.Context, secret string) (*applicatio
 	case err != nil:
 		return nil, fmt.Errorf("cannot read the CA for --secret: %w", err)
 	case data == nil:
-		return nil, exit.Errorf(exit.Refused, "Secret %s of spec.access.tlsSecret has no certificate yet, so the CA for --secret is unknown. Create the certificate first", tls.Name)
+		return nil, exit.Errorf(exit.Refused,
+			"Secret %s of spec.access.tlsSecret has no certificate yet, so the CA for --secret is unknown. Create the certificate first", tls.Name)
 	}
 	out.authority = authorityIn(data)
 	return out, nil

@@ -86,7 +86,10 @@ func TestApplicationsNeedOnlyTheirSecret(t *testing.T) {
 		secret, line, says string
 		want               map[string]string
 	}{
-		{"books", "create books --tenant acme --database books --secret books", "tenant \"acme\" created\ndatabase \"books\" created", results("", "ok", "acme", forbidden)},
+		{
+			"books", "create books --tenant acme --database books --secret books",
+			"tenant \"acme\" created\ndatabase \"books\" created", results("", "ok", "acme", forbidden),
+		},
 		{"search", "create search --tenant acme --database books --read-only --secret search", "read-only", results("chain,plain", forbidden, "acme", forbidden)},
 		{"team", "create team --tenant Büro#1 --secret team", `database "default_database" created`, results("", "ok", "Büro#1", forbidden)},
 		{"all", "create all --secret all", "the whole server", results("", "ok", "default_tenant", "ok")},

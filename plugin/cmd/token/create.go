@@ -127,8 +127,9 @@ func (k keyring) whyNotUsable(client token.Client) error {
 	case !client.Limited():
 		return nil
 	case k.access.LimitedTokens == "":
-		return exit.Errorf(exit.Refused, "spec.access.tokensSecret has the default name of the Secret for limited tokens. Name another Secret in spec.access.limitedTokensSecret: "+
-			"kubectl edit chroma %s", change.Arguments(v.Object))
+		return exit.Errorf(exit.Refused,
+			"spec.access.tokensSecret has the default name of the Secret for limited tokens. Name another Secret in spec.access.limitedTokensSecret: "+
+				"kubectl edit chroma %s", change.Arguments(v.Object))
 	case len(k.clients) == 0:
 		return k.needsAdministrator()
 	case v.PodError != nil:
@@ -136,7 +137,8 @@ func (k keyring) whyNotUsable(client token.Client) error {
 	case !live.IsServing(v.Pod):
 		return exit.Errorf(exit.Unhealthy, "%s has no ready server to create the tenant. To see why: %s", name, k.command("status"))
 	case running.Tokens == k.access.Tokens && running.LimitedTokens == "":
-		return exit.Errorf(exit.Refused, "Pod %s is from an earlier release, and cannot read limited tokens. Restart the server once: %s --wait", v.Pod.GetName(), k.command("restart"))
+		return exit.Errorf(exit.Refused, "Pod %s is from an earlier release, and cannot read limited tokens. Restart the server once: %s --wait",
+			v.Pod.GetName(), k.command("restart"))
 	case running.Tokens != k.access.Tokens || running.LimitedTokens != k.access.LimitedTokens:
 		return exit.Errorf(exit.Unhealthy, "Pod %s does not use the Secrets of spec.access yet. To see why: %s", v.Pod.GetName(), k.command("status"))
 	}
@@ -157,7 +159,8 @@ func (c *creation) planApplication(ctx context.Context, action *change.Action) (
 		return err
 	}
 	if c.replaced != c.client.Name {
-		action.Question = fmt.Sprintf("Secret %s has the token of client %s. Replace it with the token of %s?", secret.Name, terminal.Escape(c.replaced), c.client.Name)
+		action.Question = fmt.Sprintf("Secret %s has the token of client %s. Replace it with the token of %s?",
+			secret.Name, terminal.Escape(c.replaced), c.client.Name)
 		action.Notes = append(action.Notes, otherPermissions(c.clients, c.replaced, c.client)...)
 	}
 	return nil
@@ -214,7 +217,8 @@ func (c *creation) fillApplication(secret *corev1.Secret, exists bool) (edit, er
 			return edit{}, err
 		}
 		if holder != c.replaced && holder != c.client.Name {
-			return edit{}, exit.Errorf(exit.Refused, "Secret %s got the token of client %s in the meantime, and is unchanged. Run the command again", secret.Name, terminal.Escape(holder))
+			return edit{}, exit.Errorf(exit.Refused, "Secret %s got the token of client %s in the meantime, and is unchanged. Run the command again",
+				secret.Name, terminal.Escape(holder))
 		}
 	}
 	return c.application.edit(secret, c.client), nil

@@ -111,7 +111,8 @@ func decideRevocation(ctx context.Context, o *change.Options, v *live.View, name
 	switch reader := chroma.ReaderPrefix + name; {
 	case len(removed) > 0:
 	case slices.Contains(clientNames(k.clients), reader):
-		return change.Action{}, exit.Errorf(exit.Error, "%s has no client %q. To revoke the read-only client: %s %s", change.Name(v.Object), name, k.command("token revoke"), reader)
+		return change.Action{}, exit.Errorf(exit.Error, "%s has no client %q. To revoke the read-only client: %s %s",
+			change.Name(v.Object), name, k.command("token revoke"), reader)
 	default:
 		return change.Action{}, exit.Errorf(exit.Error, "%s has no client %q. To list the clients: %s", change.Name(v.Object), name, k.command("token list"))
 	}

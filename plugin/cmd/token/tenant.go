@@ -39,7 +39,8 @@ func (k keyring) missing(ctx context.Context, scope token.Scope) ([]parent, erro
 			}
 			return all[i:], nil
 		case http.StatusUnauthorized:
-			return nil, exit.Errorf(exit.Unhealthy, "the server does not accept the token of client %s yet, which the command needs to create the tenant. Try again in a minute", administrator.Name)
+			return nil, exit.Errorf(exit.Unhealthy,
+				"the server does not accept the token of client %s yet, which the command needs to create the tenant. Try again in a minute", administrator.Name)
 		default:
 			return nil, fmt.Errorf("cannot ask Pod %s for %s: %w", k.view.Pod.GetName(), one, err)
 		}

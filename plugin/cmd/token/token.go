@@ -81,7 +81,8 @@ func (k keyring) otherSecrets() []string {
 	running := live.AccessOf(k.view.Pod)
 	for _, name := range []string{running.Tokens, running.LimitedTokens} {
 		if name != "" && name != k.access.Tokens && name != k.access.LimitedTokens {
-			notes = append(notes, fmt.Sprintf("the server still accepts the tokens in Secret %s, which spec.access does not name. To see why: %s", name, k.command("status")))
+			notes = append(notes,
+				fmt.Sprintf("the server still accepts the tokens in Secret %s, which spec.access does not name. To see why: %s", name, k.command("status")))
 		}
 	}
 	return notes

@@ -184,37 +184,55 @@ func TestRefusalChangesNothing(t *testing.T) {
 		code   exit.Code
 		want   string
 	}{
-		"EmptyTenant":    {line: "create app --tenant=", code: exit.Usage, want: "--tenant is empty"},
-		"EmptyDatabase":  {line: "create app --tenant acme --database=", code: exit.Usage, want: "--database is empty"},
-		"EmptySecret":    {line: "create app --secret=", code: exit.Usage, want: "is no name for a Secret"},
-		"OnlyDatabase":   {line: "create app --database shop", code: exit.Usage, want: "--database needs --tenant"},
-		"Slash":          {line: "create app --tenant acme/shop", code: exit.Usage, want: "--tenant must not have slashes"},
-		"Short":          {line: "create app --tenant it", code: exit.Usage, want: "at least 3 characters"},
-		"DatabaseName":   {line: "create app --tenant acme --database", more: []string{"my shop"}, code: exit.Usage, want: "3 to 512 letters"},
-		"ClientName":     {line: "create a/b", code: exit.Usage, want: "is no name for a client"},
-		"EmptyClient":    {line: "create --read-only", more: []string{""}, code: exit.Usage, want: "is no name for a client"},
-		"Distributed":    {state: "distributed-ready", line: "create app", code: exit.Refused, want: "has no spec.access"},
-		"Open":           {state: "ready", line: "list", code: exit.Refused, want: `kubectl patch chroma -n default demo --type=merge -p '{"spec":{"access":{"tokensSecret":{"name":"demo-tokens"}}}}'`},
-		"Hibernated":     {change: setField("Chroma", "demo", true, "spec", "hibernate"), line: "create app", code: exit.Refused, want: "kubectl chroma wake -n default demo --wait"},
-		"EarlierPod":     {change: withoutVolume("limited-tokens"), line: "create app --tenant acme", code: exit.Refused, want: "kubectl chroma restart -n default demo --wait"},
-		"OpenPod":        {change: withoutVolume("tokens"), line: "create app --tenant acme", code: exit.Unhealthy, want: "does not use the Secrets of spec.access yet"},
-		"NoPod":          {change: without("Pod", "demo-1"), line: "create app --tenant acme", code: exit.Unhealthy, want: "no ready server"},
-		"NoWholeToken":   {change: without("Secret", whole), line: "create app --tenant acme", code: exit.Refused, want: "kubectl chroma token create -n default demo admin"},
-		"SameSecret":     {change: setField("Chroma", "demo", limited, "spec", "access", "tokensSecret", "name"), line: "create app --tenant acme", code: exit.Refused, want: "spec.access.limitedTokensSecret"},
-		"Wider":          {line: "create acme --tenant acme --database shop", code: exit.Refused, want: `has access to tenant "acme". Choose another name, or revoke it first: kubectl chroma token revoke -n default demo acme`},
+		"EmptyTenant":   {line: "create app --tenant=", code: exit.Usage, want: "--tenant is empty"},
+		"EmptyDatabase": {line: "create app --tenant acme --database=", code: exit.Usage, want: "--database is empty"},
+		"EmptySecret":   {line: "create app --secret=", code: exit.Usage, want: "is no name for a Secret"},
+		"OnlyDatabase":  {line: "create app --database shop", code: exit.Usage, want: "--database needs --tenant"},
+		"Slash":         {line: "create app --tenant acme/shop", code: exit.Usage, want: "--tenant must not have slashes"},
+		"Short":         {line: "create app --tenant it", code: exit.Usage, want: "at least 3 characters"},
+		"DatabaseName":  {line: "create app --tenant acme --database", more: []string{"my shop"}, code: exit.Usage, want: "3 to 512 letters"},
+		"ClientName":    {line: "create a/b", code: exit.Usage, want: "is no name for a client"},
+		"EmptyClient":   {line: "create --read-only", more: []string{""}, code: exit.Usage, want: "is no name for a client"},
+		"Distributed":   {state: "distributed-ready", line: "create app", code: exit.Refused, want: "has no spec.access"},
+		"Open": {
+			state: "ready", line: "list", code: exit.Refused,
+			want: `kubectl patch chroma -n default demo --type=merge -p '{"spec":{"access":{"tokensSecret":{"name":"demo-tokens"}}}}'`,
+		},
+		"Hibernated": {
+			change: setField("Chroma", "demo", true, "spec", "hibernate"), line: "create app", code: exit.Refused, want: "kubectl chroma wake -n default demo --wait",
+		},
+		"EarlierPod": {
+			change: withoutVolume("limited-tokens"), line: "create app --tenant acme", code: exit.Refused, want: "kubectl chroma restart -n default demo --wait",
+		},
+		"OpenPod": {change: withoutVolume("tokens"), line: "create app --tenant acme", code: exit.Unhealthy, want: "does not use the Secrets of spec.access yet"},
+		"NoPod":   {change: without("Pod", "demo-1"), line: "create app --tenant acme", code: exit.Unhealthy, want: "no ready server"},
+		"NoWholeToken": {
+			change: without("Secret", whole), line: "create app --tenant acme", code: exit.Refused, want: "kubectl chroma token create -n default demo admin",
+		},
+		"SameSecret": {
+			change: setField("Chroma", "demo", limited, "spec", "access", "tokensSecret", "name"), line: "create app --tenant acme",
+			code: exit.Refused, want: "spec.access.limitedTokensSecret",
+		},
+		"Wider": {
+			line: "create acme --tenant acme --database shop", code: exit.Refused,
+			want: `has access to tenant "acme". Choose another name, or revoke it first: kubectl chroma token revoke -n default demo acme`,
+		},
 		"Narrower":       {line: "create shop --tenant acme --database shop", code: exit.Refused, want: "has read-only access"},
 		"OtherSecret":    {line: "create admin --tenant acme", code: exit.Refused, want: "has access to the whole server"},
 		"WriterExists":   {line: "create admin --read-only", code: exit.Refused, want: "client admin exists"},
 		"Invalid":        {line: "create typo --tenant acme", code: exit.Refused, want: "is invalid: the value has an unknown field"},
 		"ForeignSecret":  {change: foreign, line: "create app --secret other -y", code: exit.Refused, want: "token create did not write it"},
 		"SecretOfAccess": {change: without("Secret", limited), line: "create app --secret " + limited, code: exit.Usage, want: "is a Secret of spec.access"},
-		"NoCertificate":  {change: setField("Chroma", "demo", "demo-tls", "spec", "access", "tlsSecret", "name"), line: "create app --secret app", code: exit.Refused, want: "no certificate yet"},
-		"Unknown":        {line: "revoke nobody -y", code: exit.Error, want: "kubectl chroma token list -n default demo"},
-		"Reader":         {line: "revoke report -y", code: exit.Error, want: "kubectl chroma token revoke -n default demo reader.report"},
-		"NotConfirmed":   {line: "revoke shop", code: exit.Usage, want: "--yes"},
-		"DryCreate":      {line: "create app --secret app --dry-run=client", want: "secret default/app would be created"},
-		"DryOnServer":    {line: "create app --tenant acme --dry-run=server", want: "changed (server dry run): client app has access"},
-		"DryRevoke":      {line: "revoke shop --dry-run=client", want: "would be changed: removed shop"},
+		"NoCertificate": {
+			change: setField("Chroma", "demo", "demo-tls", "spec", "access", "tlsSecret", "name"),
+			line:   "create app --secret app", code: exit.Refused, want: "no certificate yet",
+		},
+		"Unknown":      {line: "revoke nobody -y", code: exit.Error, want: "kubectl chroma token list -n default demo"},
+		"Reader":       {line: "revoke report -y", code: exit.Error, want: "kubectl chroma token revoke -n default demo reader.report"},
+		"NotConfirmed": {line: "revoke shop", code: exit.Usage, want: "--yes"},
+		"DryCreate":    {line: "create app --secret app --dry-run=client", want: "secret default/app would be created"},
+		"DryOnServer":  {line: "create app --tenant acme --dry-run=server", want: "changed (server dry run): client app has access"},
+		"DryRevoke":    {line: "revoke shop --dry-run=client", want: "would be changed: removed shop"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -243,10 +261,13 @@ func TestSecretForApplication(t *testing.T) {
 		flags                     string
 		ssl, tenant, database, ca string
 	}{
-		"Whole":     {ssl: "false", tenant: "default_tenant", database: "default_database"},
-		"Tenant":    {flags: "--tenant acme", ssl: "false", tenant: "acme", database: "default_database"},
-		"PrivateCA": {change: tls(map[string]string{"ca.crt": "CA", "tls.key": "s3cret"}), flags: "--tenant acme --database shop", ssl: "true", tenant: "acme", database: "shop", ca: "CA"},
-		"PublicCA":  {change: tls(map[string]string{"tls.key": "s3cret"}), ssl: "true", tenant: "default_tenant", database: "default_database"},
+		"Whole":  {ssl: "false", tenant: "default_tenant", database: "default_database"},
+		"Tenant": {flags: "--tenant acme", ssl: "false", tenant: "acme", database: "default_database"},
+		"PrivateCA": {
+			change: tls(map[string]string{"ca.crt": "CA", "tls.key": "s3cret"}), flags: "--tenant acme --database shop",
+			ssl: "true", tenant: "acme", database: "shop", ca: "CA",
+		},
+		"PublicCA": {change: tls(map[string]string{"tls.key": "s3cret"}), ssl: "true", tenant: "default_tenant", database: "default_database"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -353,11 +374,15 @@ func TestWaitsForEachReadyPod(t *testing.T) {
 		code   exit.Code
 		want   string
 	}{
-		"Server":        {line: create, fault: lagging("demo-1", http.StatusUnauthorized), want: "waiting for the token to reach Pod demo-1\n"},
-		"Gateway":       {line: create, change: gateway("gw", "True"), fault: lagging("gw", http.StatusUnauthorized), want: "waiting for the token to reach Pod gw\n"},
-		"UnreadyPod":    {line: create, change: gateway("gw", "False"), fault: fixture.Hang("gw"), want: "envFrom"},
-		"NoAnswer":      {line: create, fault: fixture.Hang(":8000"), code: exit.TimedOut, want: "trying again: cannot ask Pod demo-1"},
-		"NoPatch":       {line: create, fault: either(noPatch, lagging("demo-1", http.StatusUnauthorized)), code: exit.TimedOut, want: "the kubelet can need two minutes"},
+		"Server": {line: create, fault: lagging("demo-1", http.StatusUnauthorized), want: "waiting for the token to reach Pod demo-1\n"},
+		"Gateway": {
+			line: create, change: gateway("gw", "True"), fault: lagging("gw", http.StatusUnauthorized), want: "waiting for the token to reach Pod gw\n",
+		},
+		"UnreadyPod": {line: create, change: gateway("gw", "False"), fault: fixture.Hang("gw"), want: "envFrom"},
+		"NoAnswer":   {line: create, fault: fixture.Hang(":8000"), code: exit.TimedOut, want: "trying again: cannot ask Pod demo-1"},
+		"NoPatch": {
+			line: create, fault: either(noPatch, lagging("demo-1", http.StatusUnauthorized)), code: exit.TimedOut, want: "the kubelet can need two minutes",
+		},
 		"NoProxy":       {line: create, fault: fixture.Forbid("/proxy/"), code: exit.Error, want: "run the same command again"},
 		"OpenServer":    {line: create, change: withoutVolume("tokens"), code: exit.TimedOut, want: "waiting for a ready server that uses Secret demo-tokens"},
 		"Revoke":        {line: revoke, change: gateway("gw", "True"), fault: lagging("gw", http.StatusOK), want: "waiting for the change to reach Pod gw\n"},
@@ -519,13 +544,21 @@ func TestNotes(t *testing.T) {
 		changes    []change
 		line, want string
 	}{
-		"NewKey":    {changes: []change{manager("argocd-controller")}, line: "create app --tenant acme"},
-		"Program":   {changes: []change{manager("reflector")}, line: "create app --tenant acme", want: fmt.Sprintf(managed, "reflector can undo", "set the key app")},
-		"File":      {changes: []change{manager("helm")}, line: "revoke shop -y", want: fmt.Sprintf(managed, "the next apply of the manifest (helm) undoes", "remove the key shop")},
-		"Forced":    {changes: []change{generated}, line: "revoke shop -y --force-conflicts", want: fmt.Sprintf(managed, "ExternalSecret vault will undo", "remove the key shop")},
-		"User":      {changes: []change{manager("kubectl-create")}, line: "revoke shop -y"},
-		"OtherOne":  {changes: []change{manager("helm")}, line: "create app"},
-		"LastWhole": {changes: []change{setKey(whole, "reader.report", "")}, line: "revoke admin -y", want: "note: no token for the whole server remains: check, history and token create --tenant need one"},
+		"NewKey":  {changes: []change{manager("argocd-controller")}, line: "create app --tenant acme"},
+		"Program": {changes: []change{manager("reflector")}, line: "create app --tenant acme", want: fmt.Sprintf(managed, "reflector can undo", "set the key app")},
+		"File": {
+			changes: []change{manager("helm")}, line: "revoke shop -y",
+			want: fmt.Sprintf(managed, "the next apply of the manifest (helm) undoes", "remove the key shop"),
+		},
+		"Forced": {
+			changes: []change{generated}, line: "revoke shop -y --force-conflicts", want: fmt.Sprintf(managed, "ExternalSecret vault will undo", "remove the key shop"),
+		},
+		"User":     {changes: []change{manager("kubectl-create")}, line: "revoke shop -y"},
+		"OtherOne": {changes: []change{manager("helm")}, line: "create app"},
+		"LastWhole": {
+			changes: []change{setKey(whole, "reader.report", "")}, line: "revoke admin -y",
+			want: "note: no token for the whole server remains: check, history and token create --tenant need one",
+		},
 		"OldSecret": {
 			changes: []change{setField("Chroma", "demo", "new", "spec", "access", "tokensSecret", "name")}, line: "list",
 			want: "note: the server still accepts the tokens in Secret demo-tokens, which spec.access does not name. To see why: kubectl chroma status -n default demo",

@@ -21,7 +21,8 @@ func TestFileRemovesOnlyWhatLastManifestHad(t *testing.T) {
 	existing := parse([]byte(`{"spec": {"image": "by the plugin", "gateway": {}, "storage": {"size": "1Gi", "history": "1h"}}}`))
 	existing.SetAnnotations(map[string]string{
 		"by-plugin": "true", "from-git": "true",
-		corev1.LastAppliedConfigAnnotation: `{"metadata": {"annotations": {"from-git": "true"}}, "spec": {"gateway": {}, "storage": {"size": "1Gi", "history": "1h"}}}`,
+		corev1.LastAppliedConfigAnnotation: `{"metadata": {"annotations": {"from-git": "true"}}, ` +
+			`"spec": {"gateway": {}, "storage": {"size": "1Gi", "history": "1h"}}}`,
 	})
 	_, _, patch, err := patchFor(parse([]byte(`{"spec": {"storage": {"size": "2Gi"}}}`)), existing)
 	if err != nil {

@@ -213,7 +213,8 @@ func (f *fleet) try(ctx context.Context, m *member, v *live.View) {
 func (f *fleet) cautions(v *live.View, check v1.UpgradeCheck) []string {
 	var out []string
 	if check.FormatBefore != check.FormatAfter && !f.backup {
-		out = append(out, fmt.Sprintf("the data format changes from %s to %s, so going back may need a backup. To back up first: --backup", check.FormatBefore, check.FormatAfter))
+		out = append(out,
+			fmt.Sprintf("the data format changes from %s to %s, so going back may need a backup. To back up first: --backup", check.FormatBefore, check.FormatAfter))
 	}
 	if check.Reason == string(finding.DowngradeAllowed) {
 		out = append(out, "this is a downgrade, which an annotation allows")

@@ -61,7 +61,9 @@ func outcomeOf(clients *v1.Clients) string {
 	if clients == nil {
 		return "-"
 	}
-	return map[v1.ClientOutcome]string{v1.ClientsWait: "wait", v1.ClientsTimeOut: "time out", v1.ClientsFail: "fail", v1.ClientsUnknown: "unknown"}[clients.Outcome]
+	return map[v1.ClientOutcome]string{
+		v1.ClientsWait: "wait", v1.ClientsTimeOut: "time out", v1.ClientsFail: "fail", v1.ClientsUnknown: "unknown",
+	}[clients.Outcome]
 }
 
 func (o *planOptions) printFleet(list v1.UpgradePlanList) error {

@@ -47,7 +47,8 @@ func (f *fleet) recheck(ctx context.Context, m *member) {
 		return
 	case seen.Process.Pod == m.process.Pod && seen.Process.Restarts > m.process.Restarts:
 		// A server that crashes at each query is ready again in between.
-		m.fail(reasonRestarted, exit.Errorf(exit.Unhealthy, "the server has restarted after its check. To see why: kubectl logs %s -n %s --previous", seen.Pod, m.Namespace))
+		m.fail(reasonRestarted,
+			exit.Errorf(exit.Unhealthy, "the server has restarted after its check. To see why: kubectl logs %s -n %s --previous", seen.Pod, m.Namespace))
 	case failed: // The run has stopped, and does not wait for another check.
 		m.set(v1.UpgradeStarted, seen.Reason, seen.Message)
 	default:

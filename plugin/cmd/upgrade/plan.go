@@ -218,7 +218,8 @@ func outage(steps []preview.Step, name string, start time.Time) (down, up *float
 			continue
 		}
 		pod := step.Change.After
-		if down != nil && step.Change.Key.GVK == cluster.Pod() && pod != nil && pod.GetName() == name && pod.GetDeletionTimestamp() == nil && live.ConditionOf(pod, "Ready").Status == "True" {
+		if down != nil && step.Change.Key.GVK == cluster.Pod() && pod != nil && pod.GetName() == name &&
+			pod.GetDeletionTimestamp() == nil && live.ConditionOf(pod, "Ready").Status == "True" {
 			return down, &at
 		}
 	}

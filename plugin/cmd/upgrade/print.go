@@ -33,7 +33,8 @@ func (o *planOptions) print(plan v1.UpgradePlan) error {
 		verdict = palette.Bad("does not become ready")
 		stops = "The server stops " + soon(*plan.Down) + ". The new server does not become ready."
 	default:
-		stops = fmt.Sprintf("The server stops %s. There is no server for about %.0f seconds, plus the time to pull the image and migrate the data.", soon(*plan.Down), max(*plan.Up-*plan.Down, 1))
+		stops = fmt.Sprintf("The server stops %s. There is no server for about %.0f seconds, plus the time to pull the image and migrate the data.",
+			soon(*plan.Down), max(*plan.Up-*plan.Down, 1))
 		starts = plan.Runs
 	}
 	clients := ""

@@ -80,7 +80,8 @@ func (o *acceptOptions) decide(ctx context.Context, v *live.View) (change.Action
 	}
 	action := change.Action{Chroma: v.Object}
 	status, value := v.Chroma.Status, chroma.AcceptNewPVCPrefix+lost
-	action.Explanation = fmt.Sprintf("Lost:  PVC %s, UID %s, version %s", pvc, lost, openedBy(string(status.DataProduct), status.DataVersion, status.DataVersionUnknown))
+	action.Explanation = fmt.Sprintf("Lost:  PVC %s, UID %s, version %s",
+		pvc, lost, openedBy(string(status.DataProduct), status.DataVersion, status.DataVersionUnknown))
 	action.Question = fmt.Sprintf("Start %s with an empty PVC?", name)
 	if !o.empty {
 		found, err := describe(v.PVC)
@@ -88,7 +89,8 @@ func (o *acceptOptions) decide(ctx context.Context, v *live.View) (change.Action
 			return change.Action{}, err
 		}
 		value = string(v.PVC.GetUID())
-		action.Explanation += fmt.Sprintf("\nFound: PVC %s, UID %s, created %s, version %s", pvc, value, found.Created, openedBy(found.Product, found.Version, found.Unknown))
+		action.Explanation += fmt.Sprintf("\nFound: PVC %s, UID %s, created %s, version %s",
+			pvc, value, found.Created, openedBy(found.Product, found.Version, found.Unknown))
 		action.Question = fmt.Sprintf("Use this PVC for %s?", name)
 	}
 	return o.WithEdit(action, change.AnnotationEdit(v.Object, map[string]any{chroma.AnnotationAcceptPVC: value})), nil

@@ -115,7 +115,8 @@ func print(f factory.Factory, output string, list []v1.RetainedPVC) error {
 	palette := f.Palette()
 	rows := [][]terminal.Cell{terminal.Plain("NAMESPACE", "PVC", "CHROMA", "VERSION", "SIZE", "PHASE", "USED BY")}
 	for _, pvc := range list {
-		row := terminal.Plain(pvc.Namespace, pvc.Name, pvc.Chroma, openedBy(pvc.Product, pvc.Version, pvc.Unknown), pvc.Size, pvc.Phase, terminal.Dash(strings.Join(pvc.UsedBy, ", ")))
+		row := terminal.Plain(pvc.Namespace, pvc.Name, pvc.Chroma, openedBy(pvc.Product, pvc.Version, pvc.Unknown),
+			pvc.Size, pvc.Phase, terminal.Dash(strings.Join(pvc.UsedBy, ", ")))
 		if !pvc.InUse {
 			row[6].Paint = palette.Warn
 		}

@@ -112,7 +112,8 @@ func keepList(ctx context.Context, client dynamic.Interface, namespace, memberTy
 
 // membersOf a type: its ready Pods.
 func membersOf(ctx context.Context, client dynamic.Interface, namespace, memberType string) ([]any, error) {
-	list, err := client.Resource(corev1.SchemeGroupVersion.WithResource("pods")).Namespace(namespace).List(ctx, metav1.ListOptions{LabelSelector: "member-type=" + memberType})
+	list, err := client.Resource(corev1.SchemeGroupVersion.WithResource("pods")).Namespace(namespace).
+		List(ctx, metav1.ListOptions{LabelSelector: "member-type=" + memberType})
 	if err != nil {
 		return nil, fmt.Errorf("cannot list Pods: %w", err)
 	}

@@ -105,7 +105,9 @@ func TestObstaclesCreateNoCronJob(t *testing.T) {
 		"UnknownVersion":          {distributed, withAgent, "distributed: {version: abcdef0}", "Unknown BackupPending", "UpgradeBlocked"},
 		"OtherDatabase":           {distributed, withAgent, "distributed: {postgres: {database: other}}", "Unknown BackupPending", "UpgradeBlocked"},
 		"ValdWithoutAgent":        {vald, disabled, "{}", "False BackupNeedsAgent", "Set agent.mode to Enabled"},
-		"Objects":                 {vald, withAgent + "\nvald: {delivery: Objects}", "{}", "False BackupNeedsLocalVald", "kubectl edit valdoperatorrelease demo -n default"},
+		"Objects": {
+			vald, withAgent + "\nvald: {delivery: Objects}", "{}", "False BackupNeedsLocalVald", "kubectl edit valdoperatorrelease demo -n default",
+		},
 		"TLS": {
 			vald, withAgent, "vectorEngine: {vald: {overlay: {spec: {defaults: {server_config: {tls: {enabled: true}}}}}}}",
 			"False BackupCannotReachVald", "it uses TLS (defaults.server_config.tls.enabled)",

@@ -189,12 +189,14 @@ func (s *system) editByHand(rt *rapid.T) {
 	case 1:
 		s.must(s.Edit(kind, namespace, component.Workload, faults.ManagerSet, func(of *unstructured.Unstructured) {
 			containers, _, _ := unstructured.NestedSlice(of.Object, "spec", "template", "spec", "containers")
-			containers[0].(map[string]any)["image"] = "docker.io/chromadb/" + component.Image + ":" + rapid.SampledFrom([]string{older, newer, "fffffff"}).Draw(rt, "tag")
+			containers[0].(map[string]any)["image"] = "docker.io/chromadb/" + component.Image + ":" + rapid.SampledFrom([]string{older, newer, "fffffff"}).
+				Draw(rt, "tag")
 			_ = unstructured.SetNestedSlice(of.Object, containers, "spec", "template", "spec", "containers")
 		}))
 	default:
 		s.must(s.Edit(kind, namespace, component.Workload, simulator.ManagerEdit, func(of *unstructured.Unstructured) {
-			_ = unstructured.SetNestedField(of.Object, rapid.StringMatching("[a-z]{3}").Draw(rt, "restart"), "spec", "template", "metadata", "annotations", "kubectl.kubernetes.io/restartedAt")
+			_ = unstructured.SetNestedField(of.Object, rapid.StringMatching("[a-z]{3}").Draw(rt, "restart"), "spec",
+				"template", "metadata", "annotations", "kubectl.kubernetes.io/restartedAt")
 		}))
 	}
 }

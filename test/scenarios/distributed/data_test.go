@@ -55,7 +55,8 @@ func TestOtherDataNeedsConfirmation(t *testing.T) {
 			tc.change(s)
 			s.apply(name)
 			s.Advance(5 * time.Minute)
-			if _, because, message := s.condition("UpgradeBlocked"); because != finding.DataChange || !strings.HasSuffix(message, "allow data-change demo -n default "+tc.command) {
+			if _, because, message := s.condition("UpgradeBlocked"); because != finding.DataChange ||
+				!strings.HasSuffix(message, "allow data-change demo -n default "+tc.command) {
 				s.oracle.t.Fatalf("the command names the old and the new one, got %s %s", because, message)
 			}
 			if diff := cmp.Diff(before, s.sysdb()); diff != "" || !s.is(newer) {

@@ -342,7 +342,9 @@ func mutants() map[string]mutant {
 						found.Items = nil
 					}
 				}
-				of, _ := structpb.NewStruct(map[string]any{"apiVersion": "v1", "kind": "ServiceAccount", "metadata": map[string]any{"name": account, "namespace": namespace}})
+				of, _ := structpb.NewStruct(map[string]any{
+					"apiVersion": "v1", "kind": "ServiceAccount", "metadata": map[string]any{"name": account, "namespace": namespace},
+				})
 				req.Observed.Resources = map[string]*fnv1.Resource{"serviceaccount-" + account: {Resource: of}}
 			}},
 			story: twoInOne, found: "who has not the namespace",

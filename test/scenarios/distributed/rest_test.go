@@ -27,7 +27,8 @@ var confirmation = regexp.MustCompile(`kubectl chroma allow data-change \S+ -n \
 func (s *system) obey() {
 	_, _, blocked := s.condition("UpgradeBlocked")
 	if found := confirmation.FindStringSubmatch(blocked); found != nil {
-		s.must(s.Annotate(kindChroma(), namespace, name, v1alpha1.AnnotationAllowDataChange, v1alpha1.DataChange(strings.Trim(found[1], "'"), strings.Trim(found[2], "'"))))
+		s.must(s.Annotate(kindChroma(), namespace, name, v1alpha1.AnnotationAllowDataChange,
+			v1alpha1.DataChange(strings.Trim(found[1], "'"), strings.Trim(found[2], "'"))))
 	}
 	_, _, message := s.condition("ServerReady")
 	if found := restart.FindStringSubmatch(message); found != nil {

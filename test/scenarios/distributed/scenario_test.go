@@ -176,7 +176,8 @@ func TestUselessRestartIsNotRepeated(t *testing.T) {
 	if got := s.oracle.restarts[chart.WorkQueue]; got != 1 {
 		s.oracle.t.Fatalf("once per incident, got %d restarts", got)
 	}
-	if _, because, message := s.condition("ServerReady"); because != finding.RolloutStuck || !strings.HasSuffix(message, "kubectl delete pod work-queue-service-0 -n default") {
+	if _, because, message := s.condition("ServerReady"); because != finding.RolloutStuck ||
+		!strings.HasSuffix(message, "kubectl delete pod work-queue-service-0 -n default") {
 		s.oracle.t.Fatalf("then a user is told what to type, got %s %s", because, message)
 	}
 	s.rest(newer)

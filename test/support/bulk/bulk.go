@@ -105,10 +105,12 @@ func insert(ctx context.Context, database *sql.DB, collection string, from, to i
 	}
 	defer func() { _ = transaction.Rollback() }() // It fails after the commit.
 	logged, stored := 0, 0
-	if err := transaction.QueryRowContext(ctx, `SELECT (SELECT max(seq_id) FROM embeddings_queue), (SELECT max(id) FROM embeddings)`).Scan(&logged, &stored); err != nil {
+	if err := transaction.QueryRowContext(ctx, `SELECT (SELECT max(seq_id) FROM embeddings_queue), (SELECT max(id) FROM embeddings)`).
+		Scan(&logged, &stored); err != nil {
 		return err
 	}
-	log, err := transaction.PrepareContext(ctx, `INSERT INTO embeddings_queue (operation, topic, id, vector, encoding, metadata) VALUES (0, ?, ?, ?, 'FLOAT32', ?)`)
+	log, err := transaction.PrepareContext(ctx,
+		`INSERT INTO embeddings_queue (operation, topic, id, vector, encoding, metadata) VALUES (0, ?, ?, ?, 'FLOAT32', ?)`)
 	if err != nil {
 		return err
 	}
@@ -118,7 +120,8 @@ func insert(ctx context.Context, database *sql.DB, collection string, from, to i
 		if err != nil {
 			return err
 		}
-		if _, err := log.ExecContext(ctx, "persistent://default/default/"+collection, of.id(record), vector, `{"chroma:document":"`+of.document(record)+`"}`); err != nil {
+		if _, err := log.ExecContext(ctx, "persistent://default/default/"+collection, of.id(record),
+			vector, `{"chroma:document":"`+of.document(record)+`"}`); err != nil {
 			return err
 		}
 	}

@@ -64,7 +64,8 @@ func (f *Faults) watchLost(lost *unstructured.Unstructured) {
 	if status, _, _ := simulator.Condition(lost, "Ready"); status != "Unknown" {
 		changed := lost.DeepCopy()
 		changed.Object["status"] = map[string]any{"conditions": []any{map[string]any{
-			"type": "Ready", "status": "Unknown", "reason": "NodeStatusUnknown", "message": "Kubelet stopped posting node status.", "lastTransitionTime": f.cluster.Now().Format(time.RFC3339),
+			"type": "Ready", "status": "Unknown", "reason": "NodeStatusUnknown", "message": "Kubelet stopped posting node status.",
+			"lastTransitionTime": f.cluster.Now().Format(time.RFC3339),
 		}}}
 		_, _ = f.cluster.Store().Update(changed, store.Options{Actor: simulator.ActorNodes, Manager: "kube-controller-manager", Subresource: "status"})
 		f.markUnready(lost.GetName())

@@ -50,7 +50,8 @@ func reading() []Rule {
 // deciding adds what the function asks for.
 func deciding() []Rule {
 	return append(reading(), like("list", "", "pods"), like("get", "", "nodes"), like("get", "storage.k8s.io", "storageclasses"),
-		like("get", "scheduling.k8s.io", "priorityclasses"), like("list", "", "resourcequotas"), like("list", "", "limitranges"), like("list", groupProvider, "objects"),
+		like("get", "scheduling.k8s.io", "priorityclasses"), like("list", "", "resourcequotas"), like("list",
+			"", "limitranges"), like("list", groupProvider, "objects"),
 		like("get", "", "serviceaccounts"))
 }
 
@@ -147,7 +148,8 @@ func firm(rules []Rule, firmly ...string) []Rule {
 
 // decided rules are for commands that do what the function decides. They must read all that it decides by.
 func decided(rules []Rule, more ...string) []Rule {
-	return firm(rules, append(more, getPVCs, getXChromas, "get pods", "get configmaps", "get services", "get objects", "get priorityclasses", "list resourcequotas", "list limitranges")...)
+	return firm(rules, append(more, getPVCs, getXChromas, "get pods", "get configmaps", "get services",
+		"get objects", "get priorityclasses", "list resourcequotas", "list limitranges")...)
 }
 
 // restarting a single-node server, but only if the function would start the next one.
@@ -186,13 +188,18 @@ func Commands() []Command {
 		), vald())},
 		{"compact", decided(append(withAgent(deciding()), patch), "list pods")},
 		{"completion", []Rule{
-			like("list", groupChroma, "chromas"), like("list", groupVald, "valdoperatorreleases"), like("list", "", "persistentvolumeclaims"), like("list", "", "namespaces"),
+			like("list", groupChroma, "chromas"), like("list", groupVald, "valdoperatorreleases"),
+			like("list", "", "persistentvolumeclaims"), like("list", "", "namespaces"),
 			like("get", groupChroma, "chromas"), like("get", "", "secrets"),
 		}},
 		{"copy", both(append(reading(), forward(), like("get", "", "secrets"), like("get", "", "pods/proxy"),
 			like("get", "apps", "statefulsets"), like("list", "", "persistentvolumeclaims"),
 			like("list", groupVald, "valdreleases"), like("list", groupProvider, "objects")), orVald(transferring()...))},
-		{"create", []Rule{need("get", groupChroma, "chromas"), need("create", groupChroma, "chromas"), like("get", "", "persistentvolumeclaims"), like("get", "", "secrets")}},
+		{
+			"create", []Rule{
+				need("get", groupChroma, "chromas"), need("create", groupChroma, "chromas"), like("get", "", "persistentvolumeclaims"), like("get", "", "secrets"),
+			},
+		},
 		{"delete", firm(append(reading(), patch, need("delete", groupChroma, "chromas"), like("list", groupProvider, "objects"),
 			like("get", "chroma.cluster", "memberlists"), like("delete", "chroma.cluster", "memberlists")), getPVCs, getXChromas)},
 		{"explain", both(view(), parts())},
@@ -209,7 +216,11 @@ func Commands() []Command {
 		{"port-forward", orVald(need("get", groupChroma, "chromas"), need("list", "", "pods"),
 			need("create", "", "pods/portforward"))},
 		{"render", nil},
-		{"report", both(append(view(), forward(), like("get", "", "pods/log"), like("get", groupPackages, "deploymentruntimeconfigs"), like("get", "", "secrets"), like("get", "", "pods/proxy")), parts())},
+		{
+			"report",
+			both(append(view(), forward(), like("get", "", "pods/log"), like("get", groupPackages, "deploymentruntimeconfigs"),
+				like("get", "", "secrets"), like("get", "", "pods/proxy")), parts()),
+		},
 		{"repair", append(restarting(), forward(), like("get", "", "secrets"), need("get", "", "pods/proxy"), need("create", "", "pods/proxy"))},
 		{"restart", append(restarting(), like("patch", groupChroma, "chromas"), like("list", groupChroma, "chromas"))},
 		{"restore", firm(both(both(append(reading(), need("create", groupChroma, "chromas"), patch,
@@ -239,7 +250,11 @@ func Commands() []Command {
 			need("get", "", "persistentvolumeclaims"), need("patch", "", "persistentvolumeclaims"), need("list", groupChroma, "chromas"),
 			need("list", groupProvider, "objects"), need("list", "", "pods"),
 		}},
-		{"volume list", []Rule{need("list", "", "persistentvolumeclaims"), need("list", groupChroma, "chromas"), need("list", groupProvider, "objects"), need("list", "", "pods")}},
+		{
+			"volume list", []Rule{
+				need("list", "", "persistentvolumeclaims"), need("list", groupChroma, "chromas"), need("list", groupProvider, "objects"), need("list", "", "pods"),
+			},
+		},
 	}
 }
 
@@ -249,10 +264,13 @@ func install() []Rule {
 		like("patch", "apiextensions.k8s.io", "customresourcedefinitions"), like("patch", groupRights, "clusterroles"), like("escalate", groupRights, "clusterroles"),
 		like("patch", groupRights, "clusterrolebindings"), like("bind", groupRights, "clusterroles"),
 		like("patch", groupAdmission, "validatingadmissionpolicies"), like("patch", groupAdmission, "validatingadmissionpolicybindings"),
-		like("patch", groupPackages, "deploymentruntimeconfigs"), like("patch", groupPackages, "imageconfigs"), like("patch", groupPackages, "functions"), like("patch", groupPackages, "configurations"),
-		like("patch", "policy", "poddisruptionbudgets"), like("patch", "networking.k8s.io", "networkpolicies"), like("patch", groupProvider, "clusterproviderconfigs"),
+		like("patch", groupPackages, "deploymentruntimeconfigs"), like("patch", groupPackages, "imageconfigs"),
+		like("patch", groupPackages, "functions"), like("patch", groupPackages, "configurations"),
+		like("patch", "policy", "poddisruptionbudgets"), like("patch", "networking.k8s.io", "networkpolicies"),
+		like("patch", groupProvider, "clusterproviderconfigs"),
 		like("patch", "", "serviceaccounts"), like("patch", "", "secrets"), like("patch", "apiextensions.crossplane.io", "managedresourceactivationpolicies"),
-		like("get", groupPackages, "deploymentruntimeconfigs"), like("get", groupPackages, "functions"), like("get", groupPackages, "configurations"), like("list", groupPackages, "providers"),
+		like("get", groupPackages, "deploymentruntimeconfigs"), like("get", groupPackages, "functions"),
+		like("get", groupPackages, "configurations"), like("list", groupPackages, "providers"),
 		like("get", groupRights, "clusterroles"),
 		like("list", groupChroma, "chromas"), like("list", groupVald, "valdoperatorreleases"), like("list", groupProvider, "objects"),
 		like("get", "apiextensions.k8s.io", "customresourcedefinitions"), like("get", groupCrossplane, "compositeresourcedefinitions"),

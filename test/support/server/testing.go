@@ -20,7 +20,8 @@ func Require(tb testing.TB, version string) Program {
 	}
 	program, err := Install(tb.Context(), version)
 	if errors.Is(err, ErrUnavailable) {
-		skip.CannotRunf(tb, "needs Linux on amd64, Node, npm, for VecturaDB Python and pip, and, where glibc is older than %s, Debian's packages: %v", wantedLibc, err)
+		skip.CannotRunf(tb, "needs Linux on amd64, Node, npm, for VecturaDB Python and pip, and, where glibc is older than %s, Debian's packages: %v",
+			wantedLibc, err)
 	}
 	if err != nil {
 		tb.Fatal(err)

@@ -45,7 +45,8 @@ func TestRows(t *testing.T) {
 		"NewMigration": {
 			reason: "A new table must be known to the erasure.", version: "vecturadb=1.0.0-preview.77", before: vectura, back: compatibility.ResultPanics,
 			change:  func(c *candidate) { c.traits.Format.Migrations.System, c.traits.ForeignTables = 20, []string{"jobs"} },
-			formats: "A1 A2 B C V1 V2 V3", says: []string{"System: 20", "Limits: previewLimits()", `{From: preview("3.post1"), To: preview("77")`}, problem: "the tables jobs",
+			formats: "A1 A2 B C V1 V2 V3", says: []string{"System: 20", "Limits: previewLimits()", `{From: preview("3.post1"), To: preview("77")`},
+			problem: "the tables jobs",
 		},
 		"HistoriesFailed": {
 			reason: "The row is shown with a warning.", version: "vecturadb=1.0.0-preview.77", before: vectura, back: compatibility.ResultIdentical,

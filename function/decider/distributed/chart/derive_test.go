@@ -56,7 +56,8 @@ func TestDeriveRefused(t *testing.T) {
 			change: func(d *v1alpha1.Distributed) {
 				d.QueryService = &v1alpha1.Component{Resources: &v1alpha1.Resources{Requests: quantities("2", "")}}
 			},
-			want: finding.New(finding.RequestAboveLimit, finding.Facts{"resources": "spec.distributed.queryService.resources", "resource": "cpu", "request": "2", "limit": "100m"}),
+			want: finding.New(finding.RequestAboveLimit,
+				finding.Facts{"resources": "spec.distributed.queryService.resources", "resource": "cpu", "request": "2", "limit": "100m"}),
 		},
 		"LimitBelowDefaultRequest": {
 			reason:  "a limit alone can fall below the chart's request",
@@ -64,7 +65,8 @@ func TestDeriveRefused(t *testing.T) {
 			change: func(d *v1alpha1.Distributed) {
 				d.SysDB = &v1alpha1.Component{Resources: &v1alpha1.Resources{Limits: quantities("", "64Mi")}}
 			},
-			want: finding.New(finding.RequestAboveLimit, finding.Facts{"resources": "spec.distributed.sysdb.resources", "resource": "memory", "request": "128Mi", "limit": "64Mi"}),
+			want: finding.New(finding.RequestAboveLimit,
+				finding.Facts{"resources": "spec.distributed.sysdb.resources", "resource": "memory", "request": "128Mi", "limit": "64Mi"}),
 		},
 		"RequestAboveOwnLimit": {
 			reason:  "both are the user's",
@@ -72,7 +74,8 @@ func TestDeriveRefused(t *testing.T) {
 			change: func(d *v1alpha1.Distributed) {
 				d.SysDB = &v1alpha1.Component{Resources: &v1alpha1.Resources{Requests: quantities("2", ""), Limits: quantities("1", "")}}
 			},
-			want: finding.New(finding.RequestAboveLimit, finding.Facts{"resources": "spec.distributed.sysdb.resources", "resource": "cpu", "request": "2", "limit": "1"}),
+			want: finding.New(finding.RequestAboveLimit,
+				finding.Facts{"resources": "spec.distributed.sysdb.resources", "resource": "cpu", "request": "2", "limit": "1"}),
 		},
 		"OtherResource": {
 			reason:  "the chart's templates would lose it silently",
@@ -80,13 +83,17 @@ func TestDeriveRefused(t *testing.T) {
 			change: func(d *v1alpha1.Distributed) {
 				d.LogService = &v1alpha1.Component{Resources: &v1alpha1.Resources{Limits: corev1.ResourceList{"nvidia.com/gpu": resource.MustParse("1")}}}
 			},
-			want: finding.Finding{Reason: finding.InvalidSpec, Detail: "spec.distributed.logService.resources.limits.nvidia.com/gpu is not possible: use cpu, memory or ephemeral-storage"},
+			want: finding.Finding{
+				Reason: finding.InvalidSpec, Detail: "spec.distributed.logService.resources.limits.nvidia.com/gpu is not possible: use cpu, memory or ephemeral-storage",
+			},
 		},
 		"Shell": {
 			reason:  "the host stands unquoted in a shell word of the sysdb",
 			version: v52ce844.Version(),
 			change:  func(d *v1alpha1.Distributed) { d.Postgres.Host = "a;reboot" },
-			want:    finding.Finding{Reason: finding.InvalidSpec, Detail: `spec.distributed.postgres.host is "a;reboot", which does not match ^[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?$`},
+			want: finding.Finding{
+				Reason: finding.InvalidSpec, Detail: `spec.distributed.postgres.host is "a;reboot", which does not match ^[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?$`,
+			},
 		},
 	}
 	for name, tc := range cases {

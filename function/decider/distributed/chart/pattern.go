@@ -19,7 +19,8 @@ var (
 	// regionPattern is a region of AWS, or whatever a store calls its own.
 	regionPattern = regexp.MustCompile(`^[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?$`)
 	// endpointPattern is a URL of scheme, host, port and a plain path. An IPv6 address is in brackets.
-	endpointPattern = regexp.MustCompile(`^(https?://([A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?|\[[0-9A-Fa-f]{0,4}(:[0-9A-Fa-f]{0,4}){2,7}\])(:[0-9]{1,5})?(/[A-Za-z0-9._~-]+)*/?)?$`)
+	endpointPattern = regexp.MustCompile(
+		`^(https?://([A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?|\[[0-9A-Fa-f]{0,4}(:[0-9A-Fa-f]{0,4}){2,7}\])(:[0-9]{1,5})?(/[A-Za-z0-9._~-]+)*/?)?$`)
 	// credentialPattern is what a username, password or key may consist of.
 	credentialPattern = regexp.MustCompile(`^[A-Za-z0-9._~-]+$`)
 	// registryPattern is a registry with a path.

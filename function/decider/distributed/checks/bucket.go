@@ -69,7 +69,8 @@ func noConnection(err error) finding.Finding {
 }
 
 func (c *Checker) listBucket(ctx context.Context, through dialer, target distributed.BucketTarget) (*s3.ListObjectsV2Output, error) {
-	return c.bucketClient(through, target).ListObjectsV2(ctx, &s3.ListObjectsV2Input{Bucket: &target.Bucket, MaxKeys: new(int32(20))}) //nolint:wrapcheck // It is told apart by its type.
+	//nolint:wrapcheck // It is told apart by its type.
+	return c.bucketClient(through, target).ListObjectsV2(ctx, &s3.ListObjectsV2Input{Bucket: &target.Bucket, MaxKeys: new(int32(20))})
 }
 
 // bucketClient uses no credentials and no proxy from the environment of this process. It follows no redirect: the other side

@@ -79,7 +79,8 @@ func client(endpoint, key, secret string) *s3.Client {
 
 func putObject(t *testing.T, endpoint, bucket, key string) {
 	t.Helper()
-	if _, err := client(endpoint, accessKey, secretKey).PutObject(t.Context(), &s3.PutObjectInput{Bucket: &bucket, Key: &key, Body: strings.NewReader(key)}); err != nil {
+	if _, err := client(endpoint, accessKey, secretKey).
+		PutObject(t.Context(), &s3.PutObjectInput{Bucket: &bucket, Key: &key, Body: strings.NewReader(key)}); err != nil {
 		t.Fatalf("cannot write %s: %v", key, err)
 	}
 }

@@ -42,32 +42,64 @@ func TestBucket(t *testing.T) {
 		untrusted bool
 		want      finding.Reason
 	}{
-		"Address":            {reason: "an IP address keeps the bucket in the path", want: finding.CheckPassed},
-		"Name":               {reason: "a name takes the bucket in front", change: func(b *distributed.BucketTarget) { b.Endpoint = byName }, want: finding.CheckPassed},
-		"WrongSecretKey":     {reason: "the signature is not right", change: func(b *distributed.BucketTarget) { b.SecretAccessKey = wrongSecretKey }, want: finding.AuthenticationFailed},
-		"WrongAccessKey":     {reason: "there is no such key", change: func(b *distributed.BucketTarget) { b.AccessKeyID = "AKIAABSENT" }, want: finding.AuthenticationFailed},
-		"NoBucket":           {reason: "Chroma does not create it", change: func(b *distributed.BucketTarget) { b.Bucket = "absent" }, want: finding.BucketNotFound},
-		"NoBucketByName":     {reason: "the same by name", change: func(b *distributed.BucketTarget) { b.Endpoint, b.Bucket = byName, "absent" }, want: finding.BucketNotFound},
-		"Denied":             {reason: "the bucket is another user's", change: func(b *distributed.BucketTarget) { b.Bucket = "private" }, want: finding.AccessDenied},
-		"DeniedByName":       {reason: "the same by name", change: func(b *distributed.BucketTarget) { b.Endpoint, b.Bucket = byName, "private" }, want: finding.AccessDenied},
-		"WrongRegion":        {reason: "the signature names the region", change: func(b *distributed.BucketTarget) { b.Region = "eu-central-1" }, want: finding.AuthenticationFailed},
-		"VirtualHost":        {reason: "the store resolves, and the bucket in front of it does not", change: func(b *distributed.BucketTarget) { b.Endpoint = endpoint("http", "store.test", plain) }, want: finding.VirtualHostNotResolvable},
-		"VirtualHostService": {reason: "no Service has names below its own", change: func(b *distributed.BucketTarget) { b.Endpoint = endpoint("http", "store", plain) }, want: finding.VirtualHostNotResolvable},
+		"Address": {reason: "an IP address keeps the bucket in the path", want: finding.CheckPassed},
+		"Name":    {reason: "a name takes the bucket in front", change: func(b *distributed.BucketTarget) { b.Endpoint = byName }, want: finding.CheckPassed},
+		"WrongSecretKey": {
+			reason: "the signature is not right", change: func(b *distributed.BucketTarget) { b.SecretAccessKey = wrongSecretKey }, want: finding.AuthenticationFailed,
+		},
+		"WrongAccessKey": {
+			reason: "there is no such key", change: func(b *distributed.BucketTarget) { b.AccessKeyID = "AKIAABSENT" }, want: finding.AuthenticationFailed,
+		},
+		"NoBucket": {reason: "Chroma does not create it", change: func(b *distributed.BucketTarget) { b.Bucket = "absent" }, want: finding.BucketNotFound},
+		"NoBucketByName": {
+			reason: "the same by name", change: func(b *distributed.BucketTarget) { b.Endpoint, b.Bucket = byName, "absent" }, want: finding.BucketNotFound,
+		},
+		"Denied": {reason: "the bucket is another user's", change: func(b *distributed.BucketTarget) { b.Bucket = "private" }, want: finding.AccessDenied},
+		"DeniedByName": {
+			reason: "the same by name", change: func(b *distributed.BucketTarget) { b.Endpoint, b.Bucket = byName, "private" }, want: finding.AccessDenied,
+		},
+		"WrongRegion": {
+			reason: "the signature names the region", change: func(b *distributed.BucketTarget) { b.Region = "eu-central-1" }, want: finding.AuthenticationFailed,
+		},
+		"VirtualHost": {
+			reason: "the store resolves, and the bucket in front of it does not",
+			change: func(b *distributed.BucketTarget) { b.Endpoint = endpoint("http", "store.test", plain) }, want: finding.VirtualHostNotResolvable,
+		},
+		"VirtualHostService": {
+			reason: "no Service has names below its own",
+			change: func(b *distributed.BucketTarget) { b.Endpoint = endpoint("http", "store", plain) }, want: finding.VirtualHostNotResolvable,
+		},
 		"Dotted": {reason: "a bucket with dots stays in the path", change: func(b *distributed.BucketTarget) {
 			b.Endpoint, b.Bucket = endpoint("http", "store.test", plain), "a.b.c"
 		}, want: finding.BucketNotFound},
-		"NoName":     {reason: "neither of them resolves", change: func(b *distributed.BucketTarget) { b.Endpoint = endpoint("http", "absent.test", plain) }, want: finding.Unreachable},
-		"ClosedPort": {reason: "nothing listens", change: func(b *distributed.BucketTarget) { b.Endpoint = endpoint("http", "127.0.0.1", freePort(t)) }, want: finding.Unreachable},
+		"NoName": {
+			reason: "neither of them resolves",
+			change: func(b *distributed.BucketTarget) { b.Endpoint = endpoint("http", "absent.test", plain) }, want: finding.Unreachable,
+		},
+		"ClosedPort": {
+			reason: "nothing listens", change: func(b *distributed.BucketTarget) { b.Endpoint = endpoint("http", "127.0.0.1", freePort(t)) }, want: finding.Unreachable,
+		},
 		"TLS": {reason: "the authority is trusted", change: func(b *distributed.BucketTarget) {
 			b.Endpoint, b.Bucket = endpoint("https", "127.0.0.1", secure), "absent"
 		}, want: finding.AuthenticationFailed},
 		"PrivateCA": {reason: "the store answers, and lacks the user", change: func(b *distributed.BucketTarget) {
 			b.Endpoint, b.CA = endpoint("https", "127.0.0.1", secure), trusted.text()
 		}, untrusted: true, want: finding.AuthenticationFailed},
-		"TLSWrongName": {reason: "the certificate is for another name", change: func(b *distributed.BucketTarget) { b.Endpoint = endpoint("https", "s3.test", secure) }, want: finding.TLSFailed},
-		"TLSUntrusted": {reason: "the authority is not trusted", change: func(b *distributed.BucketTarget) { b.Endpoint = endpoint("https", "127.0.0.1", secure) }, untrusted: true, want: finding.TLSFailed},
-		"TLSToPlain":   {reason: "the store has no TLS", change: func(b *distributed.BucketTarget) { b.Endpoint = endpoint("https", "127.0.0.1", plain) }, want: finding.TLSFailed},
-		"PlainToTLS":   {reason: "the store has nothing but TLS", change: func(b *distributed.BucketTarget) { b.Endpoint = endpoint("http", "127.0.0.1", secure) }, want: finding.Unreachable},
+		"TLSWrongName": {
+			reason: "the certificate is for another name",
+			change: func(b *distributed.BucketTarget) { b.Endpoint = endpoint("https", "s3.test", secure) }, want: finding.TLSFailed,
+		},
+		"TLSUntrusted": {
+			reason: "the authority is not trusted",
+			change: func(b *distributed.BucketTarget) { b.Endpoint = endpoint("https", "127.0.0.1", secure) }, untrusted: true, want: finding.TLSFailed,
+		},
+		"TLSToPlain": {
+			reason: "the store has no TLS", change: func(b *distributed.BucketTarget) { b.Endpoint = endpoint("https", "127.0.0.1", plain) }, want: finding.TLSFailed,
+		},
+		"PlainToTLS": {
+			reason: "the store has nothing but TLS",
+			change: func(b *distributed.BucketTarget) { b.Endpoint = endpoint("http", "127.0.0.1", secure) }, want: finding.Unreachable,
+		},
 	}
 	zone := map[string]string{
 		"s3.test": "127.0.0.1", "chroma-storage.s3.test": "127.0.0.1", "absent.s3.test": "127.0.0.1", "private.s3.test": "127.0.0.1",
@@ -191,22 +223,33 @@ func TestBucketStrangers(t *testing.T) {
 		"Redirect": {reason: "a redirect leads wherever the other side likes", serve: func(w http.ResponseWriter, r *http.Request) {
 			http.Redirect(w, r, elsewhere.URL, http.StatusTemporaryRedirect)
 		}, want: finding.Unreachable},
-		"OtherRegion":  {reason: "the bucket is in another region", serve: refusal(http.StatusMovedPermanently, "PermanentRedirect"), want: finding.BucketNotFound},
-		"WrongRegion":  {reason: "the signature names another region", serve: refusal(http.StatusBadRequest, "AuthorizationHeaderMalformed"), want: finding.AuthenticationFailed},
-		"Clocks":       {reason: "signatures have a time", serve: refusal(http.StatusForbidden, "RequestTimeTooSkewed"), want: finding.AuthenticationFailed},
-		"NoKey":        {reason: "the code tells more than the status", serve: refusal(http.StatusForbidden, "InvalidAccessKeyId"), want: finding.AuthenticationFailed},
-		"Forbidden":    {reason: "without a code the status counts", serve: func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusForbidden) }, want: finding.AccessDenied},
-		"Unauthorized": {reason: "a proxy in front of the store, perhaps", serve: func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusUnauthorized) }, want: finding.AuthenticationFailed},
+		"OtherRegion": {reason: "the bucket is in another region", serve: refusal(http.StatusMovedPermanently, "PermanentRedirect"), want: finding.BucketNotFound},
+		"WrongRegion": {
+			reason: "the signature names another region", serve: refusal(http.StatusBadRequest, "AuthorizationHeaderMalformed"), want: finding.AuthenticationFailed,
+		},
+		"Clocks": {reason: "signatures have a time", serve: refusal(http.StatusForbidden, "RequestTimeTooSkewed"), want: finding.AuthenticationFailed},
+		"NoKey":  {reason: "the code tells more than the status", serve: refusal(http.StatusForbidden, "InvalidAccessKeyId"), want: finding.AuthenticationFailed},
+		"Forbidden": {
+			reason: "without a code the status counts",
+			serve:  func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusForbidden) }, want: finding.AccessDenied,
+		},
+		"Unauthorized": {
+			reason: "a proxy in front of the store, perhaps",
+			serve:  func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusUnauthorized) }, want: finding.AuthenticationFailed,
+		},
 		"Google": {reason: "it refuses each signature of the SDK", serve: func(w http.ResponseWriter, r *http.Request) {
 			w.Header().Set("X-Guploader-Uploadid", banner)
 			refusal(http.StatusForbidden, "SignatureDoesNotMatch")(w, r)
 		}, want: finding.StoreUnsupported},
 		"NoListing": {reason: "the sysdb lists the bucket at its start", serve: refusal(http.StatusNotImplemented, "NotImplemented"), want: finding.StoreUnsupported},
 		"Busy":      {reason: "the store is not well", serve: refusal(http.StatusServiceUnavailable, "SlowDown"), want: finding.Unreachable},
-		"Page":      {reason: "a web server is no store", serve: func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "<html>"+banner+"</html>") }, want: finding.Unreachable},
-		"Empty":     {reason: "nor is one that says nothing", serve: func(http.ResponseWriter, *http.Request) {}, want: finding.Unreachable},
-		"NotFound":  {reason: "nor one without the path", serve: func(w http.ResponseWriter, r *http.Request) { http.NotFound(w, r) }, want: finding.Unreachable},
-		"Code":      {reason: "a code that S3 does not have is not told", serve: refusal(http.StatusTeapot, banner), want: finding.Unreachable},
+		"Page": {
+			reason: "a web server is no store",
+			serve:  func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "<html>"+banner+"</html>") }, want: finding.Unreachable,
+		},
+		"Empty":    {reason: "nor is one that says nothing", serve: func(http.ResponseWriter, *http.Request) {}, want: finding.Unreachable},
+		"NotFound": {reason: "nor one without the path", serve: func(w http.ResponseWriter, r *http.Request) { http.NotFound(w, r) }, want: finding.Unreachable},
+		"Code":     {reason: "a code that S3 does not have is not told", serve: refusal(http.StatusTeapot, banner), want: finding.Unreachable},
 		"Endless": {reason: "an answer without end is not waited for", serve: func(w http.ResponseWriter, _ *http.Request) {
 			_, _ = io.WriteString(w, "<ListBucketResult><Name>")
 			for part := strings.Repeat("a", 1<<16); ; {
@@ -251,7 +294,9 @@ func TestBucketRefusedHosts(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			target := distributed.BucketTarget{Endpoint: endpoint("http", tc.host, port), Bucket: "chroma-storage", Region: "us-east-1", AccessKeyID: accessKey, SecretAccessKey: secretKey}
+			target := distributed.BucketTarget{
+				Endpoint: endpoint("http", tc.host, port), Bucket: "chroma-storage", Region: "us-east-1", AccessKeyID: accessKey, SecretAccessKey: secretKey,
+			}
 			question := Question{Targets: distributed.Targets{ObjectStorage: &target}}
 			question.Settings.HostsAllowed, question.Settings.HostsDenied = tc.allowed, tc.denied
 			if got := ask(t, newChecker(t, zone, nil), question); got.ObjectStorage.Reason != finding.HostNotAllowed {

@@ -20,7 +20,8 @@ CREATE SCHEMA atlas_schema_revisions;
 CREATE TABLE atlas_schema_revisions.atlas_schema_revisions AS SELECT '20260810120000' AS version;
 CREATE TABLE databases (id text, tenant_id text, name text);
 INSERT INTO databases VALUES ('plain', 'acme', 'shop'), ('odd', E'a\nb', 'shop');
-CREATE TABLE collections (id text, name text DEFAULT 'books', database_id text DEFAULT 'plain', is_deleted boolean DEFAULT false, compaction_failure_count integer DEFAULT 0,
+CREATE TABLE collections (id text, name text DEFAULT 'books', database_id text DEFAULT 'plain',
+	is_deleted boolean DEFAULT false, compaction_failure_count integer DEFAULT 0,
 	num_versions integer DEFAULT 2, oldest_version_ts timestamp DEFAULT '2020-01-01', last_compaction_time_secs bigint DEFAULT 0,
 	log_position bigint DEFAULT 20, version_file_name text, created_at timestamp DEFAULT '2022-01-01')`
 
@@ -40,8 +41,10 @@ func testCatalog(t *testing.T, postgres postgresServer) {
 		set  string
 		want distributed.Catalog
 	}{
-		"Healthy":     {"compaction_failure_count = 4", distributed.Catalog{}},
-		"Stalled":     {"compaction_failure_count = 5", distributed.Catalog{Stalled: []v1alpha1.CollectionReference{{ID: id, Tenant: "acme", Database: "shop", Name: "books"}}}},
+		"Healthy": {"compaction_failure_count = 4", distributed.Catalog{}},
+		"Stalled": {
+			"compaction_failure_count = 5", distributed.Catalog{Stalled: []v1alpha1.CollectionReference{{ID: id, Tenant: "acme", Database: "shop", Name: "books"}}},
+		},
 		"OddTenant":   {"compaction_failure_count = 5, database_id = 'odd', name = 'a b'", distributed.Catalog{Stalled: []v1alpha1.CollectionReference{{ID: id}}}},
 		"OddID":       {"compaction_failure_count = 5, id = '../secret'", distributed.Catalog{}},
 		"Deleted":     {"compaction_failure_count = 5, num_versions = 9, log_position = 0, is_deleted = true", distributed.Catalog{}},
@@ -56,9 +59,13 @@ func testCatalog(t *testing.T, postgres postgresServer) {
 			postgres.exec(t, "sysdb", fmt.Sprintf("TRUNCATE collections; INSERT INTO collections VALUES ('%s'), ('%s'); UPDATE collections SET %s WHERE id = '%[1]s'",
 				id, other, tc.set))
 			got := ask(t, newChecker(t, nil, nil), Question{Settings: loopback(), Targets: distributed.Targets{
-				Postgres:      &distributed.PostgresTarget{Host: "127.0.0.1", Port: postgres.port, Database: "sysdb", SSLMode: "disable", Username: "chroma", Password: password},
-				ObjectStorage: &distributed.BucketTarget{Endpoint: store, Bucket: "chroma-storage", Region: "us-east-1", AccessKeyID: accessKey, SecretAccessKey: secretKey},
-				Suspect:       []string{"'); DROP TABLE collections; --"},
+				Postgres: &distributed.PostgresTarget{
+					Host: "127.0.0.1", Port: postgres.port, Database: "sysdb", SSLMode: "disable", Username: "chroma", Password: password,
+				},
+				ObjectStorage: &distributed.BucketTarget{
+					Endpoint: store, Bucket: "chroma-storage", Region: "us-east-1", AccessKeyID: accessKey, SecretAccessKey: secretKey,
+				},
+				Suspect: []string{"'); DROP TABLE collections; --"},
 			}})
 			tc.want.Compared = true
 			if diff := cmp.Diff(&tc.want, got.Catalog); diff != "" {

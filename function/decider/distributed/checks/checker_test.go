@@ -42,9 +42,11 @@ func TestAnswersAreKept(t *testing.T) {
 		"Database":  {reason: "another database may exist", change: func(q *Question) { q.Targets.Postgres.Database = "other" }, asked: 1},
 		"SSLMode":   {reason: "another mode may be let in", change: func(q *Question) { q.Targets.Postgres.SSLMode = "require" }, asked: 1},
 		"Namespace": {reason: "names may lead elsewhere", change: func(q *Question) { q.Namespace = "other" }, asked: 1},
-		"Settings":  {reason: "an answer that one step may have is not given to another", change: func(q *Question) { q.Settings.HostsAllowed = []string{"127.0.0.1"} }, asked: 1},
-		"Refused":   {reason: "least of all to one that may not ask", change: func(q *Question) { q.Settings.HostsAllowed = nil }, asked: 0},
-		"Disabled":  {reason: "disabled checks connect to nothing", change: func(q *Question) { q.Settings.Disabled = true }, asked: 0},
+		"Settings": {
+			reason: "an answer that one step may have is not given to another", change: func(q *Question) { q.Settings.HostsAllowed = []string{"127.0.0.1"} }, asked: 1,
+		},
+		"Refused":  {reason: "least of all to one that may not ask", change: func(q *Question) { q.Settings.HostsAllowed = nil }, asked: 0},
+		"Disabled": {reason: "disabled checks connect to nothing", change: func(q *Question) { q.Settings.Disabled = true }, asked: 0},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -78,8 +80,10 @@ func TestSideBySide(t *testing.T) {
 	host, postgres := listen(t, meet("postgres", "bucket"))
 	_, bucket := listen(t, meet("bucket", "postgres"))
 	got := ask(t, newChecker(t, nil, nil), Question{Settings: loopback(), Targets: distributed.Targets{
-		Postgres:      &distributed.PostgresTarget{Host: host, Port: postgres, Database: "sysdb", SSLMode: "disable", Username: username, Password: password},
-		ObjectStorage: &distributed.BucketTarget{Endpoint: endpoint("http", host, bucket), Bucket: "chroma-storage", Region: "us-east-1", AccessKeyID: accessKey, SecretAccessKey: secretKey},
+		Postgres: &distributed.PostgresTarget{Host: host, Port: postgres, Database: "sysdb", SSLMode: "disable", Username: username, Password: password},
+		ObjectStorage: &distributed.BucketTarget{
+			Endpoint: endpoint("http", host, bucket), Bucket: "chroma-storage", Region: "us-east-1", AccessKeyID: accessKey, SecretAccessKey: secretKey,
+		},
 	}})
 	if got.Postgres.Reason != finding.Unreachable || got.ObjectStorage.Reason != finding.Unreachable {
 		t.Errorf("both have their answer, got %+v", got)
@@ -108,8 +112,10 @@ func BenchmarkCheck(b *testing.B) {
 	checker := checks.New(checks.Environment{Now: now(), Resolver: net.DefaultResolver}, limits)
 	question := Question{Namespace: "tenant", Targets: distributed.Targets{
 		// Refused by default: nothing is connected to.
-		Postgres:      &distributed.PostgresTarget{Host: "127.0.0.1", Port: 5432, Database: "sysdb", SSLMode: "disable", Username: username, Password: password},
-		ObjectStorage: &distributed.BucketTarget{Endpoint: "http://127.0.0.1:9000", Bucket: "chroma-storage", Region: "us-east-1", AccessKeyID: accessKey, SecretAccessKey: secretKey},
+		Postgres: &distributed.PostgresTarget{Host: "127.0.0.1", Port: 5432, Database: "sysdb", SSLMode: "disable", Username: username, Password: password},
+		ObjectStorage: &distributed.BucketTarget{
+			Endpoint: "http://127.0.0.1:9000", Bucket: "chroma-storage", Region: "us-east-1", AccessKeyID: accessKey, SecretAccessKey: secretKey,
+		},
 	}}
 	question.of(checker)
 	for b.Loop() {

@@ -90,7 +90,9 @@ func TestNoSecretLeavesTheFunction(t *testing.T) {
 	}
 	search(t, written.written.String())
 
-	want := map[string]string{string(finding.PostgresReady): string(finding.AuthenticationFailed), string(finding.ObjectStorageReady): string(finding.AuthenticationFailed)}
+	want := map[string]string{
+		string(finding.PostgresReady): string(finding.AuthenticationFailed), string(finding.ObjectStorageReady): string(finding.AuthenticationFailed),
+	}
 	for _, condition := range response.GetConditions() {
 		if reason, asked := want[condition.GetType()]; asked && condition.GetReason() == reason {
 			delete(want, condition.GetType())

@@ -33,7 +33,8 @@ INSERT INTO atlas_schema_revisions.atlas_schema_revisions (version, description,
 func TestPostgres(t *testing.T) {
 	trusted, other := newAuthority(t), newAuthority(t)
 	server := startPostgres(t, trusted)
-	server.exec(t, "migrated", migrations+"GRANT USAGE ON SCHEMA atlas_schema_revisions TO chroma; GRANT SELECT ON ALL TABLES IN SCHEMA atlas_schema_revisions TO chroma;")
+	server.exec(t, "migrated",
+		migrations+"GRANT USAGE ON SCHEMA atlas_schema_revisions TO chroma; GRANT SELECT ON ALL TABLES IN SCHEMA atlas_schema_revisions TO chroma;")
 	server.exec(t, "unreadable", migrations)
 	server.exec(t, "strange", "CREATE SCHEMA atlas_schema_revisions AUTHORIZATION chroma;"+
 		"CREATE TABLE atlas_schema_revisions.atlas_schema_revisions (other text);")
@@ -45,31 +46,81 @@ func TestPostgres(t *testing.T) {
 		want      finding.Reason
 		revision  string
 	}{
-		"Fresh":         {reason: "an empty database was migrated by nothing", want: finding.CheckPassed},
-		"Migrated":      {reason: "the highest revision counts, and not Atlas's own row", change: func(p *distributed.PostgresTarget) { p.Database = "migrated" }, want: finding.CheckPassed, revision: "20260810120000"},
-		"WrongPassword": {reason: "the password is not that of the user", change: func(p *distributed.PostgresTarget) { p.Password = wrongPassword }, want: finding.AuthenticationFailed},
-		"WrongUser":     {reason: "Postgres tells no difference, nor do we", change: func(p *distributed.PostgresTarget) { p.Username = "nobody" }, want: finding.AuthenticationFailed},
-		"NoDatabase":    {reason: "Chroma does not create it", change: func(p *distributed.PostgresTarget) { p.Database = "absent" }, want: finding.DatabaseNotFound},
-		"NoPermission":  {reason: "the user may not connect to the database", change: func(p *distributed.PostgresTarget) { p.Database = "closed" }, want: finding.AccessDenied},
-		"NoRightToRead": {reason: "the migration could not read its table either", change: func(p *distributed.PostgresTarget) { p.Database = "unreadable" }, want: finding.AccessDenied},
-		"StrangeTable":  {reason: "a table that is not Atlas's stops the migration", change: func(p *distributed.PostgresTarget) { p.Database = "strange" }, want: finding.Unreachable},
-		"ClosedPort":    {reason: "nothing listens", change: func(p *distributed.PostgresTarget) { p.Host, p.Port = closedPort(t) }, want: finding.Unreachable},
-		"NoName":        {reason: "the name does not exist", change: func(p *distributed.PostgresTarget) { p.Host = "absent.test" }, want: finding.Unreachable},
-		"Name":          {reason: "a full name", change: func(p *distributed.PostgresTarget) { p.Host = "db.example.test" }, want: finding.CheckPassed},
-		"Service":       {reason: "the Service of the Chroma's namespace, and not that of the function's", change: func(p *distributed.PostgresTarget) { p.Host = "postgres" }, want: finding.CheckPassed},
-		"OtherService":  {reason: "a Service of another namespace", change: func(p *distributed.PostgresTarget) { p.Host = "postgres.databases" }, want: finding.CheckPassed},
-		"NotOurService": {reason: "one of the function's namespace is not found", change: func(p *distributed.PostgresTarget) { p.Host = "private" }, want: finding.Unreachable},
-		"TLS":           {reason: "require has no look at the certificate", change: func(p *distributed.PostgresTarget) { p.SSLMode = "require" }, untrusted: true, want: finding.CheckPassed},
-		"VerifyCA":      {reason: "the authority is trusted, and the name does not count", change: func(p *distributed.PostgresTarget) { p.SSLMode, p.Host = "verify-ca", "db.example.test" }, want: finding.CheckPassed},
-		"VerifyFull":    {reason: "the authority is trusted, and the name is right", change: func(p *distributed.PostgresTarget) { p.SSLMode = "verify-full" }, want: finding.CheckPassed},
-		"WrongName":     {reason: "the certificate is for another name", change: func(p *distributed.PostgresTarget) { p.SSLMode, p.Host = "verify-full", "db.example.test" }, want: finding.TLSFailed},
-		"UntrustedCA":   {reason: "the authority is not trusted", change: func(p *distributed.PostgresTarget) { p.SSLMode = "verify-ca" }, untrusted: true, want: finding.TLSFailed},
-		"UntrustedFull": {reason: "the authority is not trusted", change: func(p *distributed.PostgresTarget) { p.SSLMode = "verify-full" }, untrusted: true, want: finding.TLSFailed},
-		"TLSWanted":     {reason: "Postgres lets nobody in without TLS", change: func(p *distributed.PostgresTarget) { p.Database = "secured" }, want: finding.AuthenticationFailed},
-		"TLSGiven":      {reason: "and everybody with it", change: func(p *distributed.PostgresTarget) { p.Database, p.SSLMode = "secured", "require" }, want: finding.CheckPassed},
-		"Allow":         {reason: "TLS comes second", change: func(p *distributed.PostgresTarget) { p.Database, p.SSLMode = "secured", "allow" }, untrusted: true, want: finding.CheckPassed},
-		"Prefer":        {reason: "TLS comes first", change: func(p *distributed.PostgresTarget) { p.Database, p.SSLMode = "secured", "prefer" }, untrusted: true, want: finding.CheckPassed},
-		"NotPostgres":   {reason: "a server that speaks something else", change: func(p *distributed.PostgresTarget) { p.Host, p.Port = listen(t, talk) }, want: finding.Unreachable},
+		"Fresh": {reason: "an empty database was migrated by nothing", want: finding.CheckPassed},
+		"Migrated": {
+			reason: "the highest revision counts, and not Atlas's own row",
+			change: func(p *distributed.PostgresTarget) { p.Database = "migrated" }, want: finding.CheckPassed, revision: "20260810120000",
+		},
+		"WrongPassword": {
+			reason: "the password is not that of the user",
+			change: func(p *distributed.PostgresTarget) { p.Password = wrongPassword }, want: finding.AuthenticationFailed,
+		},
+		"WrongUser": {
+			reason: "Postgres tells no difference, nor do we", change: func(p *distributed.PostgresTarget) { p.Username = "nobody" }, want: finding.AuthenticationFailed,
+		},
+		"NoDatabase": {reason: "Chroma does not create it", change: func(p *distributed.PostgresTarget) { p.Database = "absent" }, want: finding.DatabaseNotFound},
+		"NoPermission": {
+			reason: "the user may not connect to the database", change: func(p *distributed.PostgresTarget) { p.Database = "closed" }, want: finding.AccessDenied,
+		},
+		"NoRightToRead": {
+			reason: "the migration could not read its table either",
+			change: func(p *distributed.PostgresTarget) { p.Database = "unreadable" }, want: finding.AccessDenied,
+		},
+		"StrangeTable": {
+			reason: "a table that is not Atlas's stops the migration", change: func(p *distributed.PostgresTarget) { p.Database = "strange" }, want: finding.Unreachable,
+		},
+		"ClosedPort": {reason: "nothing listens", change: func(p *distributed.PostgresTarget) { p.Host, p.Port = closedPort(t) }, want: finding.Unreachable},
+		"NoName":     {reason: "the name does not exist", change: func(p *distributed.PostgresTarget) { p.Host = "absent.test" }, want: finding.Unreachable},
+		"Name":       {reason: "a full name", change: func(p *distributed.PostgresTarget) { p.Host = "db.example.test" }, want: finding.CheckPassed},
+		"Service": {
+			reason: "the Service of the Chroma's namespace, and not that of the function's",
+			change: func(p *distributed.PostgresTarget) { p.Host = "postgres" }, want: finding.CheckPassed,
+		},
+		"OtherService": {
+			reason: "a Service of another namespace", change: func(p *distributed.PostgresTarget) { p.Host = "postgres.databases" }, want: finding.CheckPassed,
+		},
+		"NotOurService": {
+			reason: "one of the function's namespace is not found", change: func(p *distributed.PostgresTarget) { p.Host = "private" }, want: finding.Unreachable,
+		},
+		"TLS": {
+			reason: "require has no look at the certificate",
+			change: func(p *distributed.PostgresTarget) { p.SSLMode = "require" }, untrusted: true, want: finding.CheckPassed,
+		},
+		"VerifyCA": {
+			reason: "the authority is trusted, and the name does not count",
+			change: func(p *distributed.PostgresTarget) { p.SSLMode, p.Host = "verify-ca", "db.example.test" }, want: finding.CheckPassed,
+		},
+		"VerifyFull": {
+			reason: "the authority is trusted, and the name is right",
+			change: func(p *distributed.PostgresTarget) { p.SSLMode = "verify-full" }, want: finding.CheckPassed,
+		},
+		"WrongName": {
+			reason: "the certificate is for another name",
+			change: func(p *distributed.PostgresTarget) { p.SSLMode, p.Host = "verify-full", "db.example.test" }, want: finding.TLSFailed,
+		},
+		"UntrustedCA": {
+			reason: "the authority is not trusted", change: func(p *distributed.PostgresTarget) { p.SSLMode = "verify-ca" }, untrusted: true, want: finding.TLSFailed,
+		},
+		"UntrustedFull": {
+			reason: "the authority is not trusted", change: func(p *distributed.PostgresTarget) { p.SSLMode = "verify-full" }, untrusted: true, want: finding.TLSFailed,
+		},
+		"TLSWanted": {
+			reason: "Postgres lets nobody in without TLS", change: func(p *distributed.PostgresTarget) { p.Database = "secured" }, want: finding.AuthenticationFailed,
+		},
+		"TLSGiven": {
+			reason: "and everybody with it", change: func(p *distributed.PostgresTarget) { p.Database, p.SSLMode = "secured", "require" }, want: finding.CheckPassed,
+		},
+		"Allow": {
+			reason: "TLS comes second",
+			change: func(p *distributed.PostgresTarget) { p.Database, p.SSLMode = "secured", "allow" }, untrusted: true, want: finding.CheckPassed,
+		},
+		"Prefer": {
+			reason: "TLS comes first",
+			change: func(p *distributed.PostgresTarget) { p.Database, p.SSLMode = "secured", "prefer" }, untrusted: true, want: finding.CheckPassed,
+		},
+		"NotPostgres": {
+			reason: "a server that speaks something else", change: func(p *distributed.PostgresTarget) { p.Host, p.Port = listen(t, talk) }, want: finding.Unreachable,
+		},
 		"PrivateCA": {reason: "the caSecret has the authority", change: func(p *distributed.PostgresTarget) {
 			p.SSLMode, p.CA = "verify-full", other.text()+trusted.text()
 		}, untrusted: true, want: finding.CheckPassed},
@@ -80,9 +131,18 @@ func TestPostgres(t *testing.T) {
 			p.Host, p.Port = listen(t, talk)
 			p.SSLMode = "verify-full"
 		}, want: finding.TLSFailed},
-		"Banner":  {reason: "what a server says of itself is not told", change: func(p *distributed.PostgresTarget) { p.Host, p.Port = listen(t, refuse("XX000")) }, want: finding.Unreachable},
-		"Refusal": {reason: "nor what it says of its refusal", change: func(p *distributed.PostgresTarget) { p.Host, p.Port = listen(t, refuse("28P01")) }, want: finding.AuthenticationFailed},
-		"Endless": {reason: "a message of 2 GiB is not waited for", change: func(p *distributed.PostgresTarget) { p.Host, p.Port = listen(t, endless) }, want: finding.Unreachable},
+		"Banner": {
+			reason: "what a server says of itself is not told",
+			change: func(p *distributed.PostgresTarget) { p.Host, p.Port = listen(t, refuse("XX000")) }, want: finding.Unreachable,
+		},
+		"Refusal": {
+			reason: "nor what it says of its refusal",
+			change: func(p *distributed.PostgresTarget) { p.Host, p.Port = listen(t, refuse("28P01")) }, want: finding.AuthenticationFailed,
+		},
+		"Endless": {
+			reason: "a message of 2 GiB is not waited for",
+			change: func(p *distributed.PostgresTarget) { p.Host, p.Port = listen(t, endless) }, want: finding.Unreachable,
+		},
 	}
 	zone := map[string]string{
 		"db.example.test":                                "127.0.0.1",
@@ -130,7 +190,9 @@ func TestPostgres(t *testing.T) {
 		}
 	})
 	t.Run("Environment", func(t *testing.T) {
-		for name, value := range map[string]string{"PGHOST": "127.0.0.9", "PGUSER": "nobody", "PGPASSWORD": wrongPassword, "PGSSLMODE": "verify-full", "PGDATABASE": "absent", "PGOPTIONS": "-c nonsense=1"} {
+		for name, value := range map[string]string{
+			"PGHOST": "127.0.0.9", "PGUSER": "nobody", "PGPASSWORD": wrongPassword, "PGSSLMODE": "verify-full", "PGDATABASE": "absent", "PGOPTIONS": "-c nonsense=1",
+		} {
 			t.Setenv(name, value)
 		}
 		target := distributed.PostgresTarget{Host: "127.0.0.1", Port: server.port, Database: "sysdb", SSLMode: "disable", Username: username, Password: password}
@@ -212,17 +274,29 @@ func TestRefusedHosts(t *testing.T) {
 		allowed, denied []string
 		want            finding.Reason
 	}{
-		"Loopback":        {reason: "refused by default", host: "127.0.0.1", want: finding.HostNotAllowed},
-		"Localhost":       {reason: "the hosts file of this process is not that of Chroma's Pods", host: "localhost", want: finding.Unreachable},
-		"Name":            {reason: "and after DNS", host: "loop.example.test", want: finding.HostNotAllowed},
-		"Service":         {reason: "and after the search domains", host: "db", want: finding.HostNotAllowed},
-		"Metadata":        {reason: "by address", host: "169.254.169.254", want: finding.HostNotAllowed},
-		"MetadataName":    {reason: "by name", host: "metadata.google.internal", want: finding.HostNotAllowed},
-		"OtherAllowed":    {reason: "an entry opens what it names, and no more", host: "loop.example.test", allowed: []string{"db.example.test", "169.254.0.0/16"}, want: finding.HostNotAllowed},
-		"Denied":          {reason: "what is denied stays so", host: "127.0.0.1", allowed: []string{"127.0.0.1"}, denied: []string{"127.0.0.0/8"}, want: finding.HostNotAllowed},
-		"DeniedName":      {reason: "by name too", host: "loop.example.test", allowed: []string{"127.0.0.1"}, denied: []string{"*.example.test"}, want: finding.HostNotAllowed},
-		"DeniedCandidate": {reason: "by its full name too", host: "db", allowed: []string{"127.0.0.1"}, denied: []string{"*.tenant.svc.cluster.test"}, want: finding.HostNotAllowed},
-		"BadEntry":        {reason: "while it is not known what is denied, nothing is connected to", host: "127.0.0.1", allowed: []string{"127.0.0.1"}, denied: []string{"10.0.0.0/99"}, want: finding.HostNotAllowed},
+		"Loopback":     {reason: "refused by default", host: "127.0.0.1", want: finding.HostNotAllowed},
+		"Localhost":    {reason: "the hosts file of this process is not that of Chroma's Pods", host: "localhost", want: finding.Unreachable},
+		"Name":         {reason: "and after DNS", host: "loop.example.test", want: finding.HostNotAllowed},
+		"Service":      {reason: "and after the search domains", host: "db", want: finding.HostNotAllowed},
+		"Metadata":     {reason: "by address", host: "169.254.169.254", want: finding.HostNotAllowed},
+		"MetadataName": {reason: "by name", host: "metadata.google.internal", want: finding.HostNotAllowed},
+		"OtherAllowed": {
+			reason: "an entry opens what it names, and no more",
+			host:   "loop.example.test", allowed: []string{"db.example.test", "169.254.0.0/16"}, want: finding.HostNotAllowed,
+		},
+		"Denied": {
+			reason: "what is denied stays so", host: "127.0.0.1", allowed: []string{"127.0.0.1"}, denied: []string{"127.0.0.0/8"}, want: finding.HostNotAllowed,
+		},
+		"DeniedName": {
+			reason: "by name too", host: "loop.example.test", allowed: []string{"127.0.0.1"}, denied: []string{"*.example.test"}, want: finding.HostNotAllowed,
+		},
+		"DeniedCandidate": {
+			reason: "by its full name too", host: "db", allowed: []string{"127.0.0.1"}, denied: []string{"*.tenant.svc.cluster.test"}, want: finding.HostNotAllowed,
+		},
+		"BadEntry": {
+			reason: "while it is not known what is denied, nothing is connected to",
+			host:   "127.0.0.1", allowed: []string{"127.0.0.1"}, denied: []string{"10.0.0.0/99"}, want: finding.HostNotAllowed,
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -27,11 +27,16 @@ func TestCandidates(t *testing.T) {
 			reason: "a name of many parts is tried as it is first", host: "a.b.c.d.e.example", namespace: "tenant", search: kubernetes[:1],
 			want: []string{"a.b.c.d.e.example.", "a.b.c.d.e.example.tenant.svc.cluster.local."},
 		},
-		"Address":     {reason: "an address is no name", host: "10.0.0.1", namespace: "tenant", search: kubernetes, want: []string{"10.0.0.1"}},
-		"IPv6":        {reason: "of either family", host: "fd00::1", namespace: "tenant", search: kubernetes, want: []string{"fd00::1"}},
-		"NoCluster":   {reason: "outside of a cluster there is no namespace", host: "db", namespace: "tenant", search: []string{"corp.example"}, want: []string{"db.corp.example.", "db."}},
-		"NoNamespace": {reason: "without a namespace the process's own counts", host: "db", search: kubernetes[:1], want: []string{"db.crossplane-system.svc.cluster.local.", "db."}},
-		"NoSearch":    {reason: "without search domains there is the name", host: "db", namespace: "tenant", want: []string{"db."}},
+		"Address": {reason: "an address is no name", host: "10.0.0.1", namespace: "tenant", search: kubernetes, want: []string{"10.0.0.1"}},
+		"IPv6":    {reason: "of either family", host: "fd00::1", namespace: "tenant", search: kubernetes, want: []string{"fd00::1"}},
+		"NoCluster": {
+			reason: "outside of a cluster there is no namespace",
+			host:   "db", namespace: "tenant", search: []string{"corp.example"}, want: []string{"db.corp.example.", "db."},
+		},
+		"NoNamespace": {
+			reason: "without a namespace the process's own counts", host: "db", search: kubernetes[:1], want: []string{"db.crossplane-system.svc.cluster.local.", "db."},
+		},
+		"NoSearch": {reason: "without search domains there is the name", host: "db", namespace: "tenant", want: []string{"db."}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -47,10 +52,13 @@ func TestParseSearch(t *testing.T) {
 		reason, content string
 		want            []string
 	}{
-		"Kubernetes": {reason: "as the kubelet writes it", content: "search a.svc.cluster.local svc.cluster.local\nnameserver 10.0.0.10\noptions ndots:5\n", want: []string{"a.svc.cluster.local", "svc.cluster.local"}},
-		"Last":       {reason: "the last line counts", content: "search a\nsearch b c", want: []string{"b", "c"}},
-		"None":       {reason: "there may be none", content: "nameserver 10.0.0.10\n# search a\n"},
-		"Empty":      {reason: "a line without domains has none", content: "search\n"},
+		"Kubernetes": {
+			reason:  "as the kubelet writes it",
+			content: "search a.svc.cluster.local svc.cluster.local\nnameserver 10.0.0.10\noptions ndots:5\n", want: []string{"a.svc.cluster.local", "svc.cluster.local"},
+		},
+		"Last":  {reason: "the last line counts", content: "search a\nsearch b c", want: []string{"b", "c"}},
+		"None":  {reason: "there may be none", content: "nameserver 10.0.0.10\n# search a\n"},
+		"Empty": {reason: "a line without domains has none", content: "search\n"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

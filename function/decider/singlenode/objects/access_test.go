@@ -35,7 +35,9 @@ func TestWithAccess(t *testing.T) {
 		}},
 		"Agent": {
 			reason: "The agent listens on the usual port.", got: watch.Args,
-			want: []string{"watch", "--folder=/data", "--server=http://127.0.0.1:8002", "--tokens=/tokens", "--certificate=/certificate", "--limited-tokens=/limited-tokens"},
+			want: []string{
+				"watch", "--folder=/data", "--server=http://127.0.0.1:8002", "--tokens=/tokens", "--certificate=/certificate", "--limited-tokens=/limited-tokens",
+			},
 		},
 		"Mounts": {reason: "The server needs no tokens.", got: []int{len(server.VolumeMounts), len(watch.VolumeMounts)}, want: []int{3, 5}},
 		"Secrets": {

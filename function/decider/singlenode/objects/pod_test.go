@@ -125,10 +125,15 @@ func TestPodHasWhatChromaNeeds(t *testing.T) {
 		"Grace": {reason: "A server that finishes its requests needs at least 30 seconds.", got: *pod.Spec.TerminationGracePeriodSeconds >= 30, want: true},
 		"Tmp": {reason: "Without a writable /tmp every write fails, although the heartbeat succeeds.",
 			got: []string{container.VolumeMounts[2].MountPath, pod.Spec.Volumes[2].Name}, want: []string{"/tmp", "tmp"}},
-		"Prepare":          {reason: "The agent checks the volume with the memory of the server, which starts later.", got: pod.Spec.InitContainers[0].Resources, want: container.Resources},
-		"Watch":            {reason: "The kubelet starts the server up to a second after an init container.", got: len(pod.Spec.InitContainers), want: 1},
-		"AgentImage":       {reason: "The administrator can set a mirror.", got: pod.Spec.Containers[1].Image, want: agentImage},
-		"AgentPullSecrets": {reason: "The registry of the agent can be private.", got: pod.Spec.ImagePullSecrets, want: []corev1.LocalObjectReference{{Name: "registry"}}},
+		"Prepare": {
+			reason: "The agent checks the volume with the memory of the server, which starts later.",
+			got:    pod.Spec.InitContainers[0].Resources, want: container.Resources,
+		},
+		"Watch":      {reason: "The kubelet starts the server up to a second after an init container.", got: len(pod.Spec.InitContainers), want: 1},
+		"AgentImage": {reason: "The administrator can set a mirror.", got: pod.Spec.Containers[1].Image, want: agentImage},
+		"AgentPullSecrets": {
+			reason: "The registry of the agent can be private.", got: pod.Spec.ImagePullSecrets, want: []corev1.LocalObjectReference{{Name: "registry"}},
+		},
 		"AgentResources": {reason: "The administrator sets them for the time while the server runs.",
 			got: pod.Spec.Containers[1].Resources, want: corev1.ResourceRequirements{Limits: corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("96Mi")}}},
 		"PVC": {reason: "Only the PVC <name>-1 is ever used.", got: pod.Spec.Volumes[0].PersistentVolumeClaim.ClaimName, want: "demo-1"},
@@ -155,22 +160,37 @@ func TestUserHash(t *testing.T) {
 		image  string
 		same   bool
 	}{
-		"Image":         {reason: "Another image is another Pod.", image: "docker.io/chromadb/chroma:1.5.8"},
-		"Config":        {reason: "The server reads its configuration at the start.", change: func(s *chroma.ChromaSpec) { s.Config = &chroma.Config{MaxPayloadSizeBytes: &limit} }},
-		"EmptyConfig":   {reason: "An empty config is none.", change: func(s *chroma.ChromaSpec) { s.Config = &chroma.Config{} }, same: true},
-		"Limits":        {reason: "Other limits are another Pod.", change: func(s *chroma.ChromaSpec) { s.Resources.Limits = nil }},
-		"SameQuantity":  {reason: "4096Mi is 4Gi.", change: func(s *chroma.ChromaSpec) { s.Resources.Limits[corev1.ResourceMemory] = resource.MustParse("4096Mi") }, same: true},
+		"Image": {reason: "Another image is another Pod.", image: "docker.io/chromadb/chroma:1.5.8"},
+		"Config": {
+			reason: "The server reads its configuration at the start.", change: func(s *chroma.ChromaSpec) { s.Config = &chroma.Config{MaxPayloadSizeBytes: &limit} },
+		},
+		"EmptyConfig": {reason: "An empty config is none.", change: func(s *chroma.ChromaSpec) { s.Config = &chroma.Config{} }, same: true},
+		"Limits":      {reason: "Other limits are another Pod.", change: func(s *chroma.ChromaSpec) { s.Resources.Limits = nil }},
+		"SameQuantity": {
+			reason: "4096Mi is 4Gi.", change: func(s *chroma.ChromaSpec) { s.Resources.Limits[corev1.ResourceMemory] = resource.MustParse("4096Mi") }, same: true,
+		},
 		"PullPolicy":    {reason: "Another pull policy is another Pod.", change: func(s *chroma.ChromaSpec) { s.ImagePullPolicy = corev1.PullAlways }},
 		"NoPullPolicy":  {reason: "The default is the same as not set.", change: func(s *chroma.ChromaSpec) { s.ImagePullPolicy = "" }, same: true},
 		"NodeSelector":  {reason: "Scheduling is part of the Pod.", change: func(s *chroma.ChromaSpec) { s.NodeSelector = map[string]string{"disk": "ssd"} }},
 		"Tolerations":   {reason: "Scheduling is part of the Pod.", change: func(s *chroma.ChromaSpec) { s.Tolerations = []corev1.Toleration{{Key: "db"}} }},
 		"PriorityClass": {reason: "Scheduling is part of the Pod.", change: func(s *chroma.ChromaSpec) { s.PriorityClassName = "high" }},
-		"Telemetry":     {reason: "The server reads it at the start.", change: func(s *chroma.ChromaSpec) { s.Telemetry = &chroma.Telemetry{OTLPEndpoint: "http://otel:4317"} }},
-		"Tokens":        {reason: "The agent mounts the Secret.", change: func(s *chroma.ChromaSpec) { s.Access = &chroma.Access{TokensSecret: chroma.SecretReference{Name: "a"}} }},
-		"Service":       {reason: "The Service does not change the Pod.", change: func(s *chroma.ChromaSpec) { s.Service = &chroma.Service{Type: corev1.ServiceTypeNodePort} }, same: true},
-		"Policy":        {reason: "The deletion policy does not change the Pod.", change: func(s *chroma.ChromaSpec) { s.PVCDeletionPolicy = chroma.PVCDelete }, same: true},
-		"KeepLog":       {reason: "The agent reads it at the next start.", change: func(s *chroma.ChromaSpec) { s.Storage.KeepLog = new(false) }, same: true},
-		"Size":          {reason: "A PVC can grow while the Pod runs.", change: func(s *chroma.ChromaSpec) { size := resource.MustParse("20Gi"); s.Storage.Size = &size }, same: true},
+		"Telemetry": {
+			reason: "The server reads it at the start.", change: func(s *chroma.ChromaSpec) { s.Telemetry = &chroma.Telemetry{OTLPEndpoint: "http://otel:4317"} },
+		},
+		"Tokens": {
+			reason: "The agent mounts the Secret.", change: func(s *chroma.ChromaSpec) { s.Access = &chroma.Access{TokensSecret: chroma.SecretReference{Name: "a"}} },
+		},
+		"Service": {
+			reason: "The Service does not change the Pod.",
+			change: func(s *chroma.ChromaSpec) { s.Service = &chroma.Service{Type: corev1.ServiceTypeNodePort} }, same: true,
+		},
+		"Policy": {
+			reason: "The deletion policy does not change the Pod.", change: func(s *chroma.ChromaSpec) { s.PVCDeletionPolicy = chroma.PVCDelete }, same: true,
+		},
+		"KeepLog": {reason: "The agent reads it at the next start.", change: func(s *chroma.ChromaSpec) { s.Storage.KeepLog = new(false) }, same: true},
+		"Size": {
+			reason: "A PVC can grow while the Pod runs.", change: func(s *chroma.ChromaSpec) { size := resource.MustParse("20Gi"); s.Storage.Size = &size }, same: true,
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -194,9 +214,11 @@ func TestConfigFile(t *testing.T) {
 		want   string
 	}{
 		"Default": {reason: "Chroma's own defaults stay; only what a Pod needs is set.", want: "persist_path: /data\nport: 8000\nstdout_tracing: true\n"},
-		"Exact": {reason: "A large number must not turn into 4.6e18, which the server refuses.", spec: chroma.ChromaSpec{Config: &chroma.Config{MaxPayloadSizeBytes: &limit}},
+		"Exact": {reason: "A large number must not turn into 4.6e18, which the server refuses.",
+			spec: chroma.ChromaSpec{Config: &chroma.Config{MaxPayloadSizeBytes: &limit}},
 			want: "max_payload_size_bytes: 4611686018427387904\npersist_path: /data\nport: 8000\nstdout_tracing: true\n"},
-		"Origins": {reason: "An origin that looks like something else stays a string.", spec: chroma.ChromaSpec{Config: &chroma.Config{CORSAllowOrigins: []string{"*"}}},
+		"Origins": {reason: "An origin that looks like something else stays a string.",
+			spec: chroma.ChromaSpec{Config: &chroma.Config{CORSAllowOrigins: []string{"*"}}},
 			want: "cors_allow_origins:\n- '*'\npersist_path: /data\nport: 8000\nstdout_tracing: true\n"},
 		"Telemetry": {reason: "The collector can tell the Chromas apart.", spec: chroma.ChromaSpec{Telemetry: &chroma.Telemetry{OTLPEndpoint: "http://otel:4317"}},
 			want: "open_telemetry:\n  endpoint: http://otel:4317\n  service_name: demo\npersist_path: /data\nport: 8000\nstdout_tracing: true\n"},

@@ -51,7 +51,10 @@ backup: {serviceAccountName: backup, podMetadata: {labels: {team: backups}, anno
 		Affinity            *corev1.Affinity
 	}
 	of := func(pod corev1.PodTemplateSpec) settings {
-		return settings{pod.Labels["team"], pod.Annotations["note"], pod.Spec.ServiceAccountName, *pod.Spec.AutomountServiceAccountToken, pod.Spec.ImagePullSecrets, pod.Spec.Affinity}
+		return settings{
+			pod.Labels["team"], pod.Annotations["note"], pod.Spec.ServiceAccountName, *pod.Spec.AutomountServiceAccountToken,
+			pod.Spec.ImagePullSecrets, pod.Spec.Affinity,
+		}
 	}
 	secrets := []corev1.LocalObjectReference{{Name: "registry"}, {Name: "agent"}}
 	want := []settings{

@@ -24,13 +24,18 @@ func TestPlanSize(t *testing.T) {
 		send    string
 		because finding.Reason
 	}{
-		"Same":    {reason: "Nothing to do.", want: "10Gi", phase: corev1.ClaimBound, send: "10Gi"},
-		"Equal":   {reason: "The same size in another unit.", want: "10240Mi", phase: corev1.ClaimBound, send: "10Gi"},
-		"Shrink":  {reason: "PVCs cannot shrink.", want: "5Gi", phase: corev1.ClaimBound, send: "10Gi", because: finding.StorageNotShrunk},
-		"Pending": {reason: "The size is immutable until the PVC has a volume.", want: "20Gi", phase: corev1.ClaimPending, send: "10Gi", because: finding.StorageFixed},
-		"Asking":  {reason: "The function first reads the StorageClass.", want: "20Gi", phase: corev1.ClaimBound, send: "10Gi"},
-		"Grow":    {reason: "The class allows it.", want: "20Gi", phase: corev1.ClaimBound, class: expandable(true), given: true, send: "20Gi"},
-		"Refused": {reason: "The class does not allow it.", want: "20Gi", phase: corev1.ClaimBound, class: expandable(false), given: true, send: "10Gi", because: finding.StorageNotGrown},
+		"Same":   {reason: "Nothing to do.", want: "10Gi", phase: corev1.ClaimBound, send: "10Gi"},
+		"Equal":  {reason: "The same size in another unit.", want: "10240Mi", phase: corev1.ClaimBound, send: "10Gi"},
+		"Shrink": {reason: "PVCs cannot shrink.", want: "5Gi", phase: corev1.ClaimBound, send: "10Gi", because: finding.StorageNotShrunk},
+		"Pending": {
+			reason: "The size is immutable until the PVC has a volume.", want: "20Gi", phase: corev1.ClaimPending, send: "10Gi", because: finding.StorageFixed,
+		},
+		"Asking": {reason: "The function first reads the StorageClass.", want: "20Gi", phase: corev1.ClaimBound, send: "10Gi"},
+		"Grow":   {reason: "The class allows it.", want: "20Gi", phase: corev1.ClaimBound, class: expandable(true), given: true, send: "20Gi"},
+		"Refused": {
+			reason: "The class does not allow it.",
+			want:   "20Gi", phase: corev1.ClaimBound, class: expandable(false), given: true, send: "10Gi", because: finding.StorageNotGrown,
+		},
 		"NoClass": {reason: "The StorageClass does not exist.", want: "20Gi", phase: corev1.ClaimBound, given: true, send: "10Gi", because: finding.StorageNotGrown},
 	}
 	for name, tc := range cases {

@@ -77,7 +77,9 @@ func naming(uid string) *unstructured.Unstructured {
 	if uid != "" {
 		metadata["uid"] = uid
 	}
-	return &unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{"forProvider": map[string]any{"manifest": map[string]any{"metadata": metadata}}}}}
+	return &unstructured.Unstructured{
+		Object: map[string]any{"spec": map[string]any{"forProvider": map[string]any{"manifest": map[string]any{"metadata": metadata}}}},
+	}
 }
 
 // kubectl chroma volume accept lets the Chroma use the existing PVC, or start once with a new one.

@@ -132,21 +132,35 @@ func TestTransitions(t *testing.T) {
 		// highest version of the product that is last in the record.
 		highest string
 	}{
-		"NewVersion":          {situation{pod: both(running, ofEarlierAttempt)}, true, false, none, versionRecorded, recorded, all},
-		"OldPodStillRuns":     {situation{stored: recorded, podImage: old, spec: chromaImage + "1.5.10", pod: both(running, ofEarlierAttempt)}, false, false, recorded, earlierPodStays, recorded, all},
-		"NewPodHasNoAttempt":  {situation{stored: recorded, pod: both(running, ofEarlierAttempt)}, false, false, recorded, podRunning, none, all},
-		"StaleOldPod":         {situation{stored: sent, podImage: old, spec: chromaImage + "1.5.10", pod: both(running, ofEarlierAttempt)}, false, false, sent, earlierPodStays, recorded, all},
-		"StatusMissedVersion": {situation{podImage: old, spec: chromaImage + "1.5.91", pod: both(running, ofEarlierAttempt), change: statusNotWritten}, false, false, none, versionRecorded, recorded, "Chroma 1.5.91"},
-		"StatusMissedRestart": {situation{podImage: old, spec: chromaImage + "1.5.91", pod: both(restarted, ofEarlierAttempt), change: statusNotWritten}, false, false, none, podExited, none, "Chroma 1.5.91"},
-		"OldPodIsGone":        {situation{stored: recorded}, false, false, recorded, podNotSent, recorded, all},
-		"Sending":             {situation{stored: recorded}, false, true, recorded, podSent, sent, all},
-		"ForbiddenPod":        {situation{stored: recorded, change: refusedByAPI}, false, false, recorded, podForbidden, recorded, all},
-		"InvalidPod":          {situation{stored: sent, change: refusedByAPI}, false, false, sent, podForbidden, recorded, all},
-		"SentAndNeverSeen":    {situation{stored: sent}, false, false, sent, podVanished, none, all},
-		"NamedAndNeverSeen":   {situation{stored: recorded, change: func(in *Input) { in.PodNamed = true }}, false, false, recorded, podVanished, none, all},
-		"RestoredOlderStatus": {situation{stored: recorded, change: func(in *Input) { in.Stored.Record.Serial++ }}, false, false, recorded, recordUnreliable, none, all},
-		"AnotherPVC":          {situation{pod: unpulled, change: func(in *Input) { in.Stored.Record.PVCUID = "other" }}, false, false, waiting, recordUnreliable, none, all},
-		"ManualEdit":          {situation{pod: unpulled, change: func(in *Input) { in.Edit.Manual = true }}, false, false, waiting, podEdited, none, all},
+		"NewVersion": {situation{pod: both(running, ofEarlierAttempt)}, true, false, none, versionRecorded, recorded, all},
+		"OldPodStillRuns": {
+			situation{stored: recorded, podImage: old, spec: chromaImage + "1.5.10", pod: both(running, ofEarlierAttempt)},
+			false, false, recorded, earlierPodStays, recorded, all,
+		},
+		"NewPodHasNoAttempt": {situation{stored: recorded, pod: both(running, ofEarlierAttempt)}, false, false, recorded, podRunning, none, all},
+		"StaleOldPod": {
+			situation{stored: sent, podImage: old, spec: chromaImage + "1.5.10", pod: both(running, ofEarlierAttempt)},
+			false, false, sent, earlierPodStays, recorded, all,
+		},
+		"StatusMissedVersion": {
+			situation{podImage: old, spec: chromaImage + "1.5.91", pod: both(running, ofEarlierAttempt), change: statusNotWritten},
+			false, false, none, versionRecorded, recorded, "Chroma 1.5.91",
+		},
+		"StatusMissedRestart": {
+			situation{podImage: old, spec: chromaImage + "1.5.91", pod: both(restarted, ofEarlierAttempt), change: statusNotWritten},
+			false, false, none, podExited, none, "Chroma 1.5.91",
+		},
+		"OldPodIsGone":      {situation{stored: recorded}, false, false, recorded, podNotSent, recorded, all},
+		"Sending":           {situation{stored: recorded}, false, true, recorded, podSent, sent, all},
+		"ForbiddenPod":      {situation{stored: recorded, change: refusedByAPI}, false, false, recorded, podForbidden, recorded, all},
+		"InvalidPod":        {situation{stored: sent, change: refusedByAPI}, false, false, sent, podForbidden, recorded, all},
+		"SentAndNeverSeen":  {situation{stored: sent}, false, false, sent, podVanished, none, all},
+		"NamedAndNeverSeen": {situation{stored: recorded, change: func(in *Input) { in.PodNamed = true }}, false, false, recorded, podVanished, none, all},
+		"RestoredOlderStatus": {
+			situation{stored: recorded, change: func(in *Input) { in.Stored.Record.Serial++ }}, false, false, recorded, recordUnreliable, none, all,
+		},
+		"AnotherPVC": {situation{pod: unpulled, change: func(in *Input) { in.Stored.Record.PVCUID = "other" }}, false, false, waiting, recordUnreliable, none, all},
+		"ManualEdit": {situation{pod: unpulled, change: func(in *Input) { in.Edit.Manual = true }}, false, false, waiting, podEdited, none, all},
 
 		"NoNode":               {situation{pod: unscheduled}, false, false, waiting, podUnscheduled, waiting, onlyPod},
 		"NoNodeAndNextImage":   {situation{pod: unscheduled, spec: chromaImage + "1.5.91"}, false, false, waiting, podUnscheduled, waiting, "Chroma 1.5.91"},
@@ -156,17 +170,25 @@ func TestTransitions(t *testing.T) {
 		"DeletedOnLostNode":    {situation{pod: both(unpulled, deleted)}, false, false, waiting, podStuck, waiting, all},
 		"DeletedWhileItStarts": {situation{pod: deleted, change: nodeResponds}, false, false, waiting, podOvertaken, none, all},
 
-		"VolumeAgrees":           {situation{pod: reported("1.5.9")}, false, false, waiting, reportAgrees, waiting, all},
-		"VolumeIsNewer":          {situation{pod: reported("1.5.10")}, false, false, waiting, reportAdds, waiting, all},
-		"VolumeWithoutAttempt":   {situation{pod: both(reported("1.5.9"), ofEarlierAttempt)}, false, false, none, reportAdds, waiting, all},
-		"VolumeAfterDeclaration": {situation{pod: reported("1.5.10"), change: func(in *Input) { in.Stored.Record.Settled = []string{"code"} }}, false, false, waiting, reportUnreliable, none, all},
+		"VolumeAgrees":         {situation{pod: reported("1.5.9")}, false, false, waiting, reportAgrees, waiting, all},
+		"VolumeIsNewer":        {situation{pod: reported("1.5.10")}, false, false, waiting, reportAdds, waiting, all},
+		"VolumeWithoutAttempt": {situation{pod: both(reported("1.5.9"), ofEarlierAttempt)}, false, false, none, reportAdds, waiting, all},
+		"VolumeAfterDeclaration": {
+			situation{pod: reported("1.5.10"), change: func(in *Input) { in.Stored.Record.Settled = []string{"code"} }},
+			false, false, waiting, reportUnreliable, none, all,
+		},
 
-		"Runs":                   {situation{pod: running}, false, false, waiting, podRunning, none, onlyPod},
-		"RunsAndNextImage":       {situation{pod: running, spec: chromaImage + "1.5.91"}, false, false, waiting, podRunning, none, "Chroma 1.5.91"},
-		"Restarted":              {situation{pod: restarted}, false, false, waiting, podExited, none, all},
-		"OtherProductMayStart":   {situation{pod: starting, podImage: vecturaDB, spec: chromaImage + "1.5.91"}, false, false, waiting, podOvertaken, none, "VecturaDB 1.0.0-preview.3"},
-		"OtherProductHasCrashed": {situation{pod: both(restarted, withoutAgent), podImage: vecturaDB, spec: chromaImage + "1.5.91"}, false, false, waiting, podExitedWithoutAgent, none, "VecturaDB 1.0.0-preview.3"},
-		"RestartedWithoutAgent":  {situation{pod: both(restarted, withoutAgent)}, false, false, waiting, podExitedWithoutAgent, none, all},
+		"Runs":             {situation{pod: running}, false, false, waiting, podRunning, none, onlyPod},
+		"RunsAndNextImage": {situation{pod: running, spec: chromaImage + "1.5.91"}, false, false, waiting, podRunning, none, "Chroma 1.5.91"},
+		"Restarted":        {situation{pod: restarted}, false, false, waiting, podExited, none, all},
+		"OtherProductMayStart": {
+			situation{pod: starting, podImage: vecturaDB, spec: chromaImage + "1.5.91"}, false, false, waiting, podOvertaken, none, "VecturaDB 1.0.0-preview.3",
+		},
+		"OtherProductHasCrashed": {
+			situation{pod: both(restarted, withoutAgent), podImage: vecturaDB, spec: chromaImage + "1.5.91"}, false,
+			false, waiting, podExitedWithoutAgent, none, "VecturaDB 1.0.0-preview.3",
+		},
+		"RestartedWithoutAgent": {situation{pod: both(restarted, withoutAgent)}, false, false, waiting, podExitedWithoutAgent, none, all},
 	}
 	untested := transitions()
 	for name, tc := range cases {

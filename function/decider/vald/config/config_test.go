@@ -57,7 +57,9 @@ operator:
 		"Nothing": {"The documentation's defaults.", "", func(*Config) {}},
 		"Empty":   {"The documentation's defaults.", "operator: {}", func(*Config) {}},
 		"EmptyMeansDefault": {"What the operator's own sample says about empty values.",
-			`operator: {vrs: {log_format: "", logger: "", managed_generation_label: "", agent: {max_surge: "", max_unavailable: ""}, gateway: {hpa_target_cpu_utilization: 0, ingress_service_port: "", ingress_path_type: ""}, indexer: {auto_index_duration_limit: "", auto_save_index_duration_limit: ""}}}`,
+			`operator: {vrs: {log_format: "", logger: "", managed_generation_label: "", agent: {max_surge: "", max_unavailable: ""}, ` +
+				`gateway: {hpa_target_cpu_utilization: 0, ingress_service_port: "", ingress_path_type: ""}, ` +
+				`indexer: {auto_index_duration_limit: "", auto_save_index_duration_limit: ""}}}`,
 			func(*Config) {}},
 		"ZerosCount": {"Other zeros that are written count.",
 			`operator: {node_pool: {agent_pods_per_node: 0}, persistent_volume: {default_storage_class: "", buffer_ratio: 0}, networking: {enable_ingress: false}}`,
@@ -101,32 +103,49 @@ operator:
 
 func TestUnknownOperatorSettingIsRefused(t *testing.T) {
 	cases := map[string]struct{ reason, document, want string }{
-		"UnknownRoot":      {"No section of a Vald component.", "gateway: {}", `unknown field "gateway"`},
-		"UnknownSection":   {"No section of the operator.", "operator: {nodepool: {}}", `unknown field "operator.nodepool"`},
-		"UnknownKey":       {"A typo.", "operator: {vrs: {loglevel: info}}", `unknown field "operator.vrs.loglevel"`},
-		"UnknownDeep":      {"A typo.", "operator: {vrs: {agent: {surge: '1'}}}", `unknown field "operator.vrs.agent.surge"`},
-		"CamelCase":        {"The document is in snake case.", "operator: {vrs: {logLevel: info}}", `unknown field "operator.vrs.logLevel"`},
-		"AllOfMany":        {"All of them are told.", "operator: {a: 1, b: 2}", "unknown field \"operator.a\", unknown field \"operator.b\""},
-		"Type":             {"Text for a number.", "operator: {node_pool: {agent_pods_per_node: '2'}}", "operator.node_pool.agent_pods_per_node of type int64"},
-		"Fraction":         {"Half a Pod.", "operator: {node_pool: {agent_pods_per_node: 2.5}}", "operator.node_pool.agent_pods_per_node of type int64"},
-		"OperatorIsNoMap":  {"A list for a section.", "operator: []", "cannot unmarshal array"},
-		"LogLevel":         {"The ValdRelease API would refuse it.", "operator: {vrs: {log_level: trace}}", `operator.vrs.log_level must be one of debug, info, warn, error, fatal, not "trace"`},
-		"EmptyLogLevel":    {"The ValdRelease API would refuse it.", "operator: {vrs: {log_level: ''}}", "operator.vrs.log_level must be one of"},
-		"LogFormat":        {"The ValdRelease API would refuse it.", "operator: {vrs: {log_format: xml}}", "operator.vrs.log_format must be one of raw, json"},
-		"Logger":           {"The ValdRelease API would refuse it.", "operator: {vrs: {logger: slog}}", "operator.vrs.logger must be one of glg, zap"},
-		"PathType":         {"No path type of an Ingress.", "operator: {vrs: {gateway: {ingress_path_type: Regex}}}", "operator.vrs.gateway.ingress_path_type must be one of"},
-		"ServiceType":      {"No type of a Service.", "operator: {networking: {gateway_service_type: None}}", "operator.networking.gateway_service_type must be one of"},
-		"NegativePods":     {"Fewer than no Pods.", "operator: {node_pool: {agent_pods_per_node: -1}}", "agent_pods_per_node must not be negative"},
-		"NegativeRatio":    {"A negative volume.", "operator: {persistent_volume: {buffer_ratio: -1}}", "buffer_ratio must not be negative"},
-		"NegativeSize":     {"A negative volume.", "operator: {persistent_volume: {min_size_bytes: -1}}", "min_size_bytes must not be negative"},
-		"Prefix":           {"No prefix of a label.", "operator: {node_pool: {label_prefix: 'a/b'}}", "operator.node_pool.label_prefix \"a/b\""},
-		"GenerationLabel":  {"No key of a label.", "operator: {vrs: {managed_generation_label: 'a b'}}", "operator.vrs.managed_generation_label \"a b\""},
-		"EnvironmentName":  {"It would read our environment.", "operator: {vrs: {log_level: _LOG_LEVEL_}}", `operator.vrs.log_level: "_LOG_LEVEL_" is not expanded`},
-		"Dollar":           {"It would read our environment.", "operator: {node_pool: {label_prefix: $PREFIX}}", `operator.node_pool.label_prefix: "$PREFIX" is not expanded`},
-		"Braces":           {"It would read our environment.", "operator: {vrs: {default_vrs_path: '${HOME}/x'}}", `operator.vrs.default_vrs_path: "${HOME}/x" is not expanded`},
-		"File":             {"It would read our files.", "operator: {vrs: {logger: 'file:///etc/passwd'}}", `operator.vrs.logger: "file:///etc/passwd" is not expanded`},
-		"AnnotationKey":    {"Keys of annotations are expanded too.", "operator: {networking: {gateway_ingress_annotations: {_KEY_: a}}}", `operator.networking.gateway_ingress_annotations: "_KEY_" is not expanded`},
-		"AnnotationValue":  {"Values of annotations are expanded too.", "operator: {networking: {gateway_ingress_annotations: {a: x $1}}}", `operator.networking.gateway_ingress_annotations.a: "x $1" is not expanded`},
+		"UnknownRoot":     {"No section of a Vald component.", "gateway: {}", `unknown field "gateway"`},
+		"UnknownSection":  {"No section of the operator.", "operator: {nodepool: {}}", `unknown field "operator.nodepool"`},
+		"UnknownKey":      {"A typo.", "operator: {vrs: {loglevel: info}}", `unknown field "operator.vrs.loglevel"`},
+		"UnknownDeep":     {"A typo.", "operator: {vrs: {agent: {surge: '1'}}}", `unknown field "operator.vrs.agent.surge"`},
+		"CamelCase":       {"The document is in snake case.", "operator: {vrs: {logLevel: info}}", `unknown field "operator.vrs.logLevel"`},
+		"AllOfMany":       {"All of them are told.", "operator: {a: 1, b: 2}", "unknown field \"operator.a\", unknown field \"operator.b\""},
+		"Type":            {"Text for a number.", "operator: {node_pool: {agent_pods_per_node: '2'}}", "operator.node_pool.agent_pods_per_node of type int64"},
+		"Fraction":        {"Half a Pod.", "operator: {node_pool: {agent_pods_per_node: 2.5}}", "operator.node_pool.agent_pods_per_node of type int64"},
+		"OperatorIsNoMap": {"A list for a section.", "operator: []", "cannot unmarshal array"},
+		"LogLevel": {
+			"The ValdRelease API would refuse it.", "operator: {vrs: {log_level: trace}}",
+			`operator.vrs.log_level must be one of debug, info, warn, error, fatal, not "trace"`,
+		},
+		"EmptyLogLevel": {"The ValdRelease API would refuse it.", "operator: {vrs: {log_level: ''}}", "operator.vrs.log_level must be one of"},
+		"LogFormat":     {"The ValdRelease API would refuse it.", "operator: {vrs: {log_format: xml}}", "operator.vrs.log_format must be one of raw, json"},
+		"Logger":        {"The ValdRelease API would refuse it.", "operator: {vrs: {logger: slog}}", "operator.vrs.logger must be one of glg, zap"},
+		"PathType": {
+			"No path type of an Ingress.", "operator: {vrs: {gateway: {ingress_path_type: Regex}}}", "operator.vrs.gateway.ingress_path_type must be one of",
+		},
+		"ServiceType": {
+			"No type of a Service.", "operator: {networking: {gateway_service_type: None}}", "operator.networking.gateway_service_type must be one of",
+		},
+		"NegativePods":    {"Fewer than no Pods.", "operator: {node_pool: {agent_pods_per_node: -1}}", "agent_pods_per_node must not be negative"},
+		"NegativeRatio":   {"A negative volume.", "operator: {persistent_volume: {buffer_ratio: -1}}", "buffer_ratio must not be negative"},
+		"NegativeSize":    {"A negative volume.", "operator: {persistent_volume: {min_size_bytes: -1}}", "min_size_bytes must not be negative"},
+		"Prefix":          {"No prefix of a label.", "operator: {node_pool: {label_prefix: 'a/b'}}", "operator.node_pool.label_prefix \"a/b\""},
+		"GenerationLabel": {"No key of a label.", "operator: {vrs: {managed_generation_label: 'a b'}}", "operator.vrs.managed_generation_label \"a b\""},
+		"EnvironmentName": {"It would read our environment.", "operator: {vrs: {log_level: _LOG_LEVEL_}}", `operator.vrs.log_level: "_LOG_LEVEL_" is not expanded`},
+		"Dollar": {
+			"It would read our environment.", "operator: {node_pool: {label_prefix: $PREFIX}}", `operator.node_pool.label_prefix: "$PREFIX" is not expanded`,
+		},
+		"Braces": {
+			"It would read our environment.", "operator: {vrs: {default_vrs_path: '${HOME}/x'}}", `operator.vrs.default_vrs_path: "${HOME}/x" is not expanded`,
+		},
+		"File": {"It would read our files.", "operator: {vrs: {logger: 'file:///etc/passwd'}}", `operator.vrs.logger: "file:///etc/passwd" is not expanded`},
+		"AnnotationKey": {
+			"Keys of annotations are expanded too.", "operator: {networking: {gateway_ingress_annotations: {_KEY_: a}}}",
+			`operator.networking.gateway_ingress_annotations: "_KEY_" is not expanded`,
+		},
+		"AnnotationValue": {
+			"Values of annotations are expanded too.", "operator: {networking: {gateway_ingress_annotations: {a: x $1}}}",
+			`operator.networking.gateway_ingress_annotations.a: "x $1" is not expanded`,
+		},
 		"ReferenceInItems": {"Wherever it stands.", "operator: {vrs: {unknown: [a, _B_]}}", `operator.vrs.unknown[1]: "_B_" is not expanded`},
 	}
 	for name, tc := range cases {
@@ -148,12 +167,22 @@ func TestInputOverridesEnvironment(t *testing.T) {
 		wantPool         NodePool
 		wantErr          string
 	}{
-		"Silent": {"The document says nothing.", "operator: {}", environment, "/env/vrs.yaml", NodePool{RequireMatch: true, LabelPrefix: "env.example.com", AgentPodsPerNode: 2}, ""},
-		"Document": {"The document wins, also with zeros.", "operator: {vrs: {default_vrs_path: /doc.yaml}, node_pool: {require_match: false, label_prefix: ''}}", environment,
+		"Silent": {
+			"The document says nothing.", "operator: {}", environment, "/env/vrs.yaml",
+			NodePool{RequireMatch: true, LabelPrefix: "env.example.com", AgentPodsPerNode: 2}, "",
+		},
+		"Document": {"The document wins, also with zeros.",
+			"operator: {vrs: {default_vrs_path: /doc.yaml}, node_pool: {require_match: false, label_prefix: ''}}", environment,
 			"/doc.yaml", NodePool{AgentPodsPerNode: 2}, ""},
-		"None":      {"No variable is set.", "", settings.ValdEnvironment{}, "/opt/valdoperatorrelease/config/vrs.yaml", NodePool{AgentPodsPerNode: 2}, ""},
-		"NoBool":    {"Neither true nor false.", "", settings.ValdEnvironment{RequireNodePoolMatch: "maybe"}, "", NodePool{}, `REQUIRE_NODEPOOL_MATCH: "maybe" is neither true nor false`},
-		"Reference": {"Variables do not refer to others either.", "", settings.ValdEnvironment{NodePoolLabelPrefix: "$X"}, "", NodePool{}, `NODEPOOL_LABEL_PREFIX: "$X" is not expanded`},
+		"None": {"No variable is set.", "", settings.ValdEnvironment{}, "/opt/valdoperatorrelease/config/vrs.yaml", NodePool{AgentPodsPerNode: 2}, ""},
+		"NoBool": {
+			"Neither true nor false.", "", settings.ValdEnvironment{RequireNodePoolMatch: "maybe"}, "",
+			NodePool{}, `REQUIRE_NODEPOOL_MATCH: "maybe" is neither true nor false`,
+		},
+		"Reference": {
+			"Variables do not refer to others either.", "", settings.ValdEnvironment{NodePoolLabelPrefix: "$X"},
+			"", NodePool{}, `NODEPOOL_LABEL_PREFIX: "$X" is not expanded`,
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -175,7 +204,10 @@ func TestInputOverridesEnvironment(t *testing.T) {
 }
 
 func TestMissingTemplateFileIsIgnored(t *testing.T) {
-	files := fstest.MapFS{"opt/valdoperatorrelease/config/vrs.yaml": {Data: []byte("default")}, "doc.yaml": {Data: []byte("document")}, "env.yaml": {Data: []byte("environment")}, "empty.yaml": {}}
+	files := fstest.MapFS{
+		"opt/valdoperatorrelease/config/vrs.yaml": {Data: []byte("default")}, "doc.yaml": {Data: []byte("document")},
+		"env.yaml": {Data: []byte("environment")}, "empty.yaml": {},
+	}
 	readFile := func(path string) ([]byte, error) { return files.ReadFile(strings.TrimPrefix(path, "/")) }
 	cases := map[string]struct {
 		reason, document string
@@ -183,8 +215,11 @@ func TestMissingTemplateFileIsIgnored(t *testing.T) {
 		want             []byte
 		wantErr          bool
 	}{
-		"Default":     {"The path that the documentation names.", "", settings.ValdEnvironment{}, []byte("default"), false},
-		"Document":    {"The path in the document.", "operator: {vrs: {default_vrs_path: /doc.yaml}}", settings.ValdEnvironment{DefaultVRSPath: "/env.yaml"}, []byte("document"), false},
+		"Default": {"The path that the documentation names.", "", settings.ValdEnvironment{}, []byte("default"), false},
+		"Document": {
+			"The path in the document.", "operator: {vrs: {default_vrs_path: /doc.yaml}}",
+			settings.ValdEnvironment{DefaultVRSPath: "/env.yaml"}, []byte("document"), false,
+		},
 		"Environment": {"The path in the environment.", "", settings.ValdEnvironment{DefaultVRSPath: "/env.yaml"}, []byte("environment"), false},
 		"Absent":      {"No such file: another template counts.", "operator: {vrs: {default_vrs_path: /gone.yaml}}", settings.ValdEnvironment{}, nil, false},
 		"Empty":       {"An empty file is a file.", "operator: {vrs: {default_vrs_path: /empty.yaml}}", settings.ValdEnvironment{}, []byte{}, false},
@@ -224,7 +259,10 @@ func TestTemplateIsOneValdRelease(t *testing.T) {
 
 // FuzzParse looks for a document that panics, or whose configuration holds what must be refused.
 func FuzzParse(f *testing.F) {
-	for _, seed := range []string{"operator: {}", "operator: {vrs: {log_level: _A_}}", "operator: {node_pool: {require_match: null}}", "[]", "operator: {networking: {gateway_ingress_annotations: {a: $b}}}"} {
+	for _, seed := range []string{
+		"operator: {}", "operator: {vrs: {log_level: _A_}}", "operator: {node_pool: {require_match: null}}",
+		"[]", "operator: {networking: {gateway_ingress_annotations: {a: $b}}}",
+	} {
 		f.Add([]byte(seed))
 	}
 	f.Fuzz(func(t *testing.T, text []byte) {

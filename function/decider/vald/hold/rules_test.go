@@ -75,11 +75,15 @@ func TestRisks(t *testing.T) {
 		"Probe":             {"", "defaults: {server_config: {healths: {liveness: {port: 1}}}}", restart("defaults.server_config.healths.liveness.port")},
 		"Environment":       {"", "agent: {env: [{name: A, value: secret}]}", restart("agent.env")},
 		"ServiceAccount":    {"", "agent: {ngt: {enable_export_index_info_to_k8s: true}}", restart("agent.ngt.enable_export_index_info_to_k8s")},
-		"OnlyConfiguration": {"", "agent: {logging: {level: debug}, ngt: {search_edge_size: 50}, server_config: {servers: {grpc: {server: {restart: false}}}}}", risks{}},
-		"Gateway":           {"", "gateway: {lb: {minReplicas: 1, image: {tag: v2}}}", risks{}},
-		"NoAgentsYet":       {"agent: {minReplicas: 0}", "{defaults: {image: {tag: v2}}, agent: {ngt: {dimension: 2}}}", risks{}},
-		"VolumesOn":         {"", volumes, risks{finding.StatefulSetChange: `volumes from none to StorageClass "a" with RWO`}},
-		"VolumesIgnored":    {volumes, "agent: {ngt: {enable_in_memory_mode: true}}", risks{finding.StatefulSetChange: `volumes from StorageClass "a" with RWO to none`}},
+		"OnlyConfiguration": {
+			"", "agent: {logging: {level: debug}, ngt: {search_edge_size: 50}, server_config: {servers: {grpc: {server: {restart: false}}}}}", risks{},
+		},
+		"Gateway":     {"", "gateway: {lb: {minReplicas: 1, image: {tag: v2}}}", risks{}},
+		"NoAgentsYet": {"agent: {minReplicas: 0}", "{defaults: {image: {tag: v2}}, agent: {ngt: {dimension: 2}}}", risks{}},
+		"VolumesOn":   {"", volumes, risks{finding.StatefulSetChange: `volumes from none to StorageClass "a" with RWO`}},
+		"VolumesIgnored": {
+			volumes, "agent: {ngt: {enable_in_memory_mode: true}}", risks{finding.StatefulSetChange: `volumes from StorageClass "a" with RWO to none`},
+		},
 		"StorageClass": {volumes, "agent: {persistentVolume: {storageClass: b}}", risks{
 			finding.StatefulSetChange: `volumes from StorageClass "a" with RWO to StorageClass "b" with RWO`,
 		}},

@@ -176,7 +176,8 @@ func (w world) manifest(wish wish) (map[string]any, error) {
 		return w.withRetry(release.Manifest, w.observed[wish.role]), nil
 	}
 	if invalid := validation.IsDNS1123Subdomain(name); len(invalid) > 0 {
-		return nil, fmt.Errorf("cannot deliver to cluster %s: %q is not a valid name of a ProviderConfig: %s", release.Cluster.Name, name, strings.Join(invalid, ", "))
+		return nil, fmt.Errorf("cannot deliver to cluster %s: %q is not a valid name of a ProviderConfig: %s",
+			release.Cluster.Name, name, strings.Join(invalid, ", "))
 	}
 	return protocol.Object{
 		Name: w.name(wish), Namespace: w.vor.GetNamespace(), Manifest: release.Manifest,

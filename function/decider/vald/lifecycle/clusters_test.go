@@ -62,7 +62,8 @@ func (c clusters) vald(object *unstructured.Unstructured) (config, vald string) 
 
 // remove what a deleted Object has created, unless the provider may only observe it or a finalizer holds the Object.
 func (c clusters) remove(object *unstructured.Unstructured) {
-	if policies, _, _ := unstructured.NestedStringSlice(object.Object, "spec", "managementPolicies"); object.GetKind() == protocol.ObjectKind && len(policies) == 0 && len(object.GetFinalizers()) == 0 {
+	if policies, _, _ := unstructured.NestedStringSlice(object.Object, "spec", "managementPolicies"); object.GetKind() == protocol.ObjectKind &&
+		len(policies) == 0 && len(object.GetFinalizers()) == 0 {
 		_, vald := c.vald(object)
 		delete(c.valds, vald)
 	}

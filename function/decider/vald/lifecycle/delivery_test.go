@@ -59,7 +59,9 @@ func TestCreationWaitsForDelivery(t *testing.T) {
 	if want := provisioned + " WaitingCreateVrs=Unknown/Progressing"; short(answer) != want || answer.Ready {
 		t.Errorf("want %s, got %s", want, short(answer))
 	}
-	if want := "Waiting for VRS creation. Not yet delivered to their clusters. See the Objects: search-prod-green-a.id-green-a, search-prod-green-b.id-green-b, search-prod-blue-a.id-blue-a, search-prod-blue-b.id-blue-b"; answer.Conditions[1].Message != want {
+	if want := "Waiting for VRS creation. Not yet delivered to their clusters. " +
+		"See the Objects: search-prod-green-a.id-green-a, search-prod-green-b.id-green-b, search-prod-blue-a.id-blue-a, " +
+		"search-prod-blue-b.id-blue-b"; answer.Conditions[1].Message != want {
 		t.Errorf("want %q, got %q", want, answer.Conditions[1].Message)
 	}
 	c.provide(nil)
@@ -77,7 +79,8 @@ func TestRefusedDeliveryIsReported(t *testing.T) {
 	c.settle(t)
 	c.lose("Object/search-prod-green-a.id-green-a")
 	answer := c.settle(t)
-	if want := "Waiting for VRS creation. Not yet delivered to their clusters. See the Objects: search-prod-green-a.id-green-a"; answer.Conditions[1].Message != want || answer.Ready {
+	if want := "Waiting for VRS creation. Not yet delivered to their clusters. " +
+		"See the Objects: search-prod-green-a.id-green-a"; answer.Conditions[1].Message != want || answer.Ready {
 		t.Errorf("want %q, got %q", want, answer.Conditions[1].Message)
 	}
 }
@@ -85,7 +88,8 @@ func TestRefusedDeliveryIsReported(t *testing.T) {
 func TestForeignObjectIsNotTakenOver(t *testing.T) {
 	c := newCrossplane(object())
 	c.Settings.Vald.DeliverObjects = true
-	c.put("{apiVersion: kubernetes.m.crossplane.io/v1alpha1, kind: Object, metadata: {name: search-prod-green-a.id-green-a, namespace: search-prod, labels: {vald.vdaas.org/managed-resource: ValdRelease}}, spec: {theirs: true}}")
+	c.put("{apiVersion: kubernetes.m.crossplane.io/v1alpha1, kind: Object, metadata: {name: search-prod-green-a.id-green-a, " +
+		"namespace: search-prod, labels: {vald.vdaas.org/managed-resource: ValdRelease}}, spec: {theirs: true}}")
 	answer := c.settle(t)
 	if want := provisioned + " WaitingCreateVrs=False/Failed"; short(answer) != want {
 		t.Errorf("want %s, got %s", want, short(answer))

@@ -28,14 +28,27 @@ func TestCompletedMeansDeployed(t *testing.T) {
 		want    string
 		message string
 	}{
-		"Deployed":    {"It is complete.", []any{installed}, 0, "Completed=True/Succeeded", "VRS creation completed successfully."},
-		"Initialized": {"The operator has only begun.", []any{condition("Initialized", "True", "", "")}, time.Hour, "Completed=Unknown/Progressing", "Waiting until the Vald Helm Operator has deployed: search-prod-green-a, "},
-		"Uninstalled": {"Vald is gone.", []any{condition("Deployed", "False", "UninstallSuccessful", "gone")}, 0, "Completed=False/Failed", "UninstallSuccessful: gone."},
-		"UpgradeFails": {"The last version is still deployed.", []any{installed, condition("ReleaseFailed", "True", "UpgradeError", "no space")}, 0, "Completed=False/Failed",
-			"failed: The Vald Helm Operator cannot deploy ValdRelease search-prod-green-a. UpgradeError: no space. To change the spec: kubectl edit valdoperatorrelease my-vor -n search-prod"},
-		"Irreconcilable": {"The operator cannot read its release.", []any{condition("Irreconcilable", "True", "ReconcileError", "no chart")}, 0, "Completed=False/Failed", "ReconcileError: no chart."},
-		"Silent":         {"The operator reports within some seconds.", nil, silence, "Completed=Unknown/Progressing", "Waiting until"},
-		"SilentForLong":  {"There is probably none.", nil, silence + time.Second, "Completed=False/Failed", "failed: No Vald Helm Operator seems to run in the cluster of ValdRelease search-prod-green-a."},
+		"Deployed": {"It is complete.", []any{installed}, 0, "Completed=True/Succeeded", "VRS creation completed successfully."},
+		"Initialized": {
+			"The operator has only begun.", []any{condition("Initialized", "True", "", "")}, time.Hour, "Completed=Unknown/Progressing",
+			"Waiting until the Vald Helm Operator has deployed: search-prod-green-a, ",
+		},
+		"Uninstalled": {
+			"Vald is gone.", []any{condition("Deployed", "False", "UninstallSuccessful", "gone")}, 0, "Completed=False/Failed", "UninstallSuccessful: gone.",
+		},
+		"UpgradeFails": {"The last version is still deployed.",
+			[]any{installed, condition("ReleaseFailed", "True", "UpgradeError", "no space")}, 0, "Completed=False/Failed",
+			"failed: The Vald Helm Operator cannot deploy ValdRelease search-prod-green-a. UpgradeError: no space. " +
+				"To change the spec: kubectl edit valdoperatorrelease my-vor -n search-prod"},
+		"Irreconcilable": {
+			"The operator cannot read its release.", []any{condition("Irreconcilable", "True", "ReconcileError", "no chart")},
+			0, "Completed=False/Failed", "ReconcileError: no chart.",
+		},
+		"Silent": {"The operator reports within some seconds.", nil, silence, "Completed=Unknown/Progressing", "Waiting until"},
+		"SilentForLong": {
+			"There is probably none.", nil, silence + time.Second, "Completed=False/Failed",
+			"failed: No Vald Helm Operator seems to run in the cluster of ValdRelease search-prod-green-a.",
+		},
 	}
 	for name, tc := range cases {
 		for _, objects := range []bool{false, true} {

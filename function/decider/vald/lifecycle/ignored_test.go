@@ -31,9 +31,11 @@ func TestWarningStopsNoRelease(t *testing.T) {
 		"AsManyReplicasAsAgents": {replicas(12, "{}"), "", "", 12, 12},
 		"MoreReplicas":           {replicas(13, "{}"), "TooFewAgents", "green-a (13, but at most 12)", 12, 13},
 		"OverlayRemovesAgents":   {replicas(3, `{"spec":{"agent":{"minReplicas":2}}}`), "TooFewAgents", "green-a (3, but at most 2)", 2, 3},
-		"TwoWarnings":            {replicas(13, `{"agent":{}}`), "UnknownFields", "overlay.agent. Also: spec.vectorEngine.vald.gateway.indexReplica is above", 12, 13},
-		"EmptyPool":              {emptyPool(0), "AgentPoolEmpty", "for these roles: green.", 6, 3},
-		"EmptyPoolNotActive":     {emptyPool(1), "", "", 12, 3},
+		"TwoWarnings": {
+			replicas(13, `{"agent":{}}`), "UnknownFields", "overlay.agent. Also: spec.vectorEngine.vald.gateway.indexReplica is above", 12, 13,
+		},
+		"EmptyPool":          {emptyPool(0), "AgentPoolEmpty", "for these roles: green.", 6, 3},
+		"EmptyPoolNotActive": {emptyPool(1), "", "", 12, 3},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -27,18 +27,33 @@ func TestForeignValdReleaseIsNotAdopted(t *testing.T) {
 	}{
 		"NobodysWithLabel": {"The Vald Operator left it behind.", label, true, atRest, false},
 		"NobodysWithout":   {"A user created it manually.", "labels: {a: b}", false, provisioned + " WaitingCreateVrs=False/Failed", false},
-		"Somebodys":        {"It has another controller, whatever its labels.", label + ", " + owner("apps/v1", "Deployment", "my-vor", "x"), false, provisioned + " WaitingCreateVrs=False/Failed", false},
-		"AnotherObjects":   {"Another ValdOperatorRelease has it.", label + ", " + owner("vald.vdaas.org/v1", "ValdOperatorRelease", "other", "x"), false, provisioned + " WaitingCreateVrs=False/Failed", false},
-		"AnotherGroups":    {"A kind of the same name in another group.", owner("example.org/v1", "ValdOperatorRelease", "my-vor", "x"), false, provisioned + " WaitingCreateVrs=False/Failed", false},
-		"OursAlready":      {"It is ours, and only its role was lost.", owner("vald.vdaas.org/v1", "ValdOperatorRelease", "my-vor", "xr-uid"), true, atRest, false},
-		"Predecessors":     {"An earlier object of this name is being cleaned up.", owner("vald.vdaas.org/v1", "ValdOperatorRelease", "my-vor", "old"), false, provisioned + " WaitingCreateVrs=False/Failed", true},
-		"SomebodysLeaving": {"It is going away.", label + ", deletionTimestamp: '2026-01-01T00:00:00Z', finalizers: [a]", false, provisioned + " WaitingCreateVrs=False/Failed", true},
+		"Somebodys": {
+			"It has another controller, whatever its labels.", label + ", " + owner("apps/v1", "Deployment", "my-vor", "x"),
+			false, provisioned + " WaitingCreateVrs=False/Failed", false,
+		},
+		"AnotherObjects": {
+			"Another ValdOperatorRelease has it.", label + ", " + owner("vald.vdaas.org/v1", "ValdOperatorRelease", "other", "x"),
+			false, provisioned + " WaitingCreateVrs=False/Failed", false,
+		},
+		"AnotherGroups": {
+			"A kind of the same name in another group.", owner("example.org/v1", "ValdOperatorRelease", "my-vor", "x"),
+			false, provisioned + " WaitingCreateVrs=False/Failed", false,
+		},
+		"OursAlready": {"It is ours, and only its role was lost.", owner("vald.vdaas.org/v1", "ValdOperatorRelease", "my-vor", "xr-uid"), true, atRest, false},
+		"Predecessors": {
+			"An earlier object of this name is being cleaned up.", owner("vald.vdaas.org/v1", "ValdOperatorRelease", "my-vor", "old"),
+			false, provisioned + " WaitingCreateVrs=False/Failed", true,
+		},
+		"SomebodysLeaving": {
+			"It is going away.", label + ", deletionTimestamp: '2026-01-01T00:00:00Z', finalizers: [a]", false, provisioned + " WaitingCreateVrs=False/Failed", true,
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			c := newCrossplane(object())
 			c.annotate(valdv1.AnnotationDisposableData, "true") // The adoption changes the whole spec.
-			foreign := c.put("{apiVersion: vald.vdaas.org/v1, kind: ValdRelease, metadata: {name: search-prod-green-a, namespace: search-prod, " + tc.metadata + "}, spec: {theirs: true}}")
+			foreign := c.put("{apiVersion: vald.vdaas.org/v1, kind: ValdRelease, metadata: {name: search-prod-green-a, namespace: search-prod, " +
+				tc.metadata + "}, spec: {theirs: true}}")
 			uid, before := foreign.GetUID(), foreign.DeepCopy()
 			answer := c.settle(t)
 			if short(answer) != tc.want || answer.Ready != tc.adopted {
@@ -68,7 +83,8 @@ func TestNameConflictHasOneEvent(t *testing.T) {
 	if len(answer.Events) != 1 || answer.Events[0].Reason != finding.NameConflict || !answer.Events[0].Warning {
 		t.Errorf("want one warning about the name, got %v", answer.Events)
 	}
-	if found, want := answer.Conditions[1].Finding, (finding.Object{Kind: "ValdRelease", Name: "search-prod-green-a"}); found.Reason != finding.NameConflict || found.Object != want {
+	if found, want := answer.Conditions[1].Finding, (finding.Object{Kind: "ValdRelease", Name: "search-prod-green-a"}); found.Reason != finding.NameConflict ||
+		found.Object != want {
 		t.Errorf("want a finding about %v, got %+v", want, found)
 	}
 	if answer = c.pass(t); len(answer.Events) != 0 {

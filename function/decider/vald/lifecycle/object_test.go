@@ -23,7 +23,9 @@ func object() *valdv1.ValdOperatorRelease {
 		APIVersion: "vald.vdaas.org/v1", Kind: "ValdOperatorRelease",
 		Name: "my-vor", Namespace: "search-prod", Generation: 1,
 		Spec: valdv1.ValdOperatorReleaseSpec{
-			Infrastructure: []valdv1.Infrastructure{entry("green", true, "green-a", "green-b"), entry("standby", false, "standby-a"), entry("blue", true, "blue-a", "blue-b")},
+			Infrastructure: []valdv1.Infrastructure{
+				entry("green", true, "green-a", "green-b"), entry("standby", false, "standby-a"), entry("blue", true, "blue-a", "blue-b"),
+			},
 			VectorEngine: valdv1.VectorEngine{Name: "my-vald", Vald: valdv1.Vald{
 				Agent:      valdv1.Agent{NGT: valdv1.NGT{Dimension: 768, DistanceType: "l2", ObjectType: "float", CreationEdgeSize: 20, SearchEdgeSize: 10}},
 				Indexer:    valdv1.Indexer{Manager: true, Concurrency: 2, IndexDuration: "1h", SaveDuration: "1h"},

@@ -12,9 +12,14 @@ import (
 
 func TestConditionReportsIgnoredFields(t *testing.T) {
 	cases := map[string]struct{ reason, overlay, want, message string }{
-		"Known":       {"All fields have an effect.", `{"metadata":{"labels":{"a":"b"}},"spec":{"agent":{"minReplicas":5,"nodeSelector":{"any":"key"}}}}`, atRest, ""},
-		"WithoutSpec": {"The agent belongs below spec.", `{"agent":{"minReplicas":5}}`, atRest + " FieldsIgnored=True/UnknownFields", "spec.vectorEngine.vald.overlay.agent."},
-		"Misspelled":  {"The field is minReplicas.", `{"spec":{"agent":{"minReplica":5}}}`, atRest + " FieldsIgnored=True/UnknownFields", "spec.vectorEngine.vald.overlay.spec.agent.minReplica."},
+		"Known": {"All fields have an effect.", `{"metadata":{"labels":{"a":"b"}},"spec":{"agent":{"minReplicas":5,"nodeSelector":{"any":"key"}}}}`, atRest, ""},
+		"WithoutSpec": {
+			"The agent belongs below spec.", `{"agent":{"minReplicas":5}}`, atRest + " FieldsIgnored=True/UnknownFields", "spec.vectorEngine.vald.overlay.agent.",
+		},
+		"Misspelled": {
+			"The field is minReplicas.", `{"spec":{"agent":{"minReplica":5}}}`,
+			atRest + " FieldsIgnored=True/UnknownFields", "spec.vectorEngine.vald.overlay.spec.agent.minReplica.",
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -55,7 +55,9 @@ func TestRandomChanges(t *testing.T) {
 			name := rapid.SampledFrom([]string{"green-a", "green-b", "blue-a", "blue-b", "standby-a", "new"}).Draw(t, "cluster")
 			kind := rapid.SampledFrom([]string{"ValdRelease", "Object"}).Draw(t, "kind")
 			at := kind + "/search-prod-" + name
-			switch rapid.SampledFrom([]string{"pass", "id", "active", "remove", "add", "overlay", "delivery", "delete", "finalize", "foreign", "provide", "config", "operator", "confirm"}).Draw(t, "step") {
+			switch rapid.SampledFrom([]string{
+				"pass", "id", "active", "remove", "add", "overlay", "delivery", "delete", "finalize", "foreign", "provide", "config", "operator", "confirm",
+			}).Draw(t, "step") {
 			case "operator":
 				c.clusters.reports = map[bool][]any{true: newClusters().reports}[rapid.Bool().Draw(t, "running")]
 			case "confirm":

@@ -67,7 +67,8 @@ func TestRecordedFailures(t *testing.T) {
 			got := recordedConditions(answer)
 			for i := range got {
 				// Beyond the recording the message says which labels were looked for.
-				if i < len(want.Conditions) && strings.Contains(want.Conditions[i].Message, emptyBuild) && strings.HasPrefix(got[i].Message, want.Conditions[i].Message+": no Node has the labels ") {
+				if i < len(want.Conditions) && strings.Contains(want.Conditions[i].Message, emptyBuild) &&
+					strings.HasPrefix(got[i].Message, want.Conditions[i].Message+": no Node has the labels ") {
 					got[i].Message = want.Conditions[i].Message
 				}
 			}

@@ -63,7 +63,8 @@ func TestOtherContentIsTriedAtOnce(t *testing.T) {
 	c.Forbidden = map[string]string{"ValdRelease/search-prod-blue-a": "no"}
 	c.edit(func(v *valdv1.ValdOperatorRelease) { v.Spec.VectorEngine.Vald.Agent.NGT.SearchEdgeSize = 3 })
 	c.pass(t)
-	if answer := c.pass(t); short(answer) != provisioned+" WaitingCreateVrs=False/Failed Completed=Unknown/Progressing" || c.Objects["ValdRelease/search-prod-blue-a"] == nil {
+	if answer := c.pass(t); short(answer) != provisioned+" WaitingCreateVrs=False/Failed Completed=Unknown/Progressing" ||
+		c.Objects["ValdRelease/search-prod-blue-a"] == nil {
 		t.Fatalf("want it refused and kept, got %s", short(answer))
 	}
 	c.Forbidden = nil

@@ -18,13 +18,24 @@ func TestSourcesOfTemplate(t *testing.T) {
 		// want is the time zone, or part of a message.
 		want, message string
 	}{
-		"Inline":    {"The document in the input.", settings.Vald{DefaultTemplate: inline, DefaultTemplateFile: []byte(file)}, "", "inline", ""},
-		"ConfigMap": {"The ConfigMap in the namespace of the object.", settings.Vald{DefaultTemplateFrom: configMap, DefaultTemplateFile: []byte(file)}, "vrs.yaml: 'spec: {defaults: {time_zone: map}}'", "map", ""},
-		"File":      {"The file that the configuration names, when it exists.", settings.Vald{DefaultTemplateFile: []byte(file)}, "", "file", ""},
-		"Shipped":   {"The one that the Vald Operator ships.", settings.Vald{}, "", "Asia/Tokyo", ""},
-		"NoKey":     {"The ConfigMap has another key.", settings.Vald{DefaultTemplateFrom: configMap}, "other: x", "", "failed: cannot read the default template: ConfigMap template has no key vrs.yaml"},
-		"NoMap":     {"There is no such ConfigMap.", settings.Vald{DefaultTemplateFrom: configMap}, "", "", "failed: cannot read the default template: ConfigMap template does not exist"},
-		"Malformed": {"It has no ValdRelease.", settings.Vald{DefaultTemplateFrom: configMap}, "vrs.yaml: '['", "", "failed: cannot read the default template: yaml: "},
+		"Inline": {"The document in the input.", settings.Vald{DefaultTemplate: inline, DefaultTemplateFile: []byte(file)}, "", "inline", ""},
+		"ConfigMap": {
+			"The ConfigMap in the namespace of the object.", settings.Vald{DefaultTemplateFrom: configMap, DefaultTemplateFile: []byte(file)},
+			"vrs.yaml: 'spec: {defaults: {time_zone: map}}'", "map", "",
+		},
+		"File":    {"The file that the configuration names, when it exists.", settings.Vald{DefaultTemplateFile: []byte(file)}, "", "file", ""},
+		"Shipped": {"The one that the Vald Operator ships.", settings.Vald{}, "", "Asia/Tokyo", ""},
+		"NoKey": {
+			"The ConfigMap has another key.", settings.Vald{DefaultTemplateFrom: configMap}, "other: x", "",
+			"failed: cannot read the default template: ConfigMap template has no key vrs.yaml",
+		},
+		"NoMap": {
+			"There is no such ConfigMap.", settings.Vald{DefaultTemplateFrom: configMap}, "", "",
+			"failed: cannot read the default template: ConfigMap template does not exist",
+		},
+		"Malformed": {
+			"It has no ValdRelease.", settings.Vald{DefaultTemplateFrom: configMap}, "vrs.yaml: '['", "", "failed: cannot read the default template: yaml: ",
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -76,7 +87,8 @@ func TestNodesMatchLabelsWithPrefix(t *testing.T) {
 			}
 			answer := c.settle(t)
 			if tc.want == "" {
-				if got := answer.Conditions[1].Message; len(answer.Resources) != 0 || !strings.HasSuffix(got, ": no Node has the labels example.com/namespace=search-prod and example.com/type=general") {
+				if got := answer.Conditions[1].Message; len(answer.Resources) != 0 ||
+					!strings.HasSuffix(got, ": no Node has the labels example.com/namespace=search-prod and example.com/type=general") {
 					t.Errorf("\n%s\nwant nothing and the labels that were looked for, got %d objects and %q", tc.reason, len(answer.Resources), got)
 				}
 				return

@@ -103,28 +103,48 @@ func TestFailureKeepsValdReleases(t *testing.T) {
 		"NoID": {"One new cluster without an id holds back all.", edited(func(v *valdv1.ValdOperatorRelease) {
 			v.Spec.Infrastructure[2].Clusters[0] = valdv1.Cluster{Name: "new"}
 		}), "WaitingClusterCreate=Unknown/Pending"},
-		"NoName": {"A missing name is pending like a missing id.", edited(func(v *valdv1.ValdOperatorRelease) { v.Spec.Infrastructure[2].Clusters[0].Name = "" }), "WaitingClusterCreate=Unknown/Pending"},
+		"NoName": {
+			"A missing name is pending like a missing id.",
+			edited(func(v *valdv1.ValdOperatorRelease) { v.Spec.Infrastructure[2].Clusters[0].Name = "" }), "WaitingClusterCreate=Unknown/Pending",
+		},
 		"NothingActive": {"Pending, because a user can activate one later.", edited(func(v *valdv1.ValdOperatorRelease) {
 			v.Spec.Infrastructure[0].Active, v.Spec.Infrastructure[2].Active = false, false
 		}), "WaitingClusterCreate=Unknown/Pending"},
-		"Nothing":    {"Failed, since nothing will fill it in.", edited(func(v *valdv1.ValdOperatorRelease) { v.Spec.Infrastructure = nil }), "WaitingClusterCreate=False/Failed"},
+		"Nothing": {
+			"Failed, since nothing will fill it in.", edited(func(v *valdv1.ValdOperatorRelease) { v.Spec.Infrastructure = nil }), "WaitingClusterCreate=False/Failed",
+		},
 		"NoClusters": {"Failed.", edited(func(v *valdv1.ValdOperatorRelease) { v.Spec.Infrastructure[0].Clusters = nil }), "WaitingClusterCreate=False/Failed"},
-		"Inactive":   {"The build looks at inactive entries too.", edited(func(v *valdv1.ValdOperatorRelease) { v.Spec.Infrastructure[1].Clusters = nil }), "WaitingCreateVrs=False/Failed"},
+		"Inactive": {
+			"The build looks at inactive entries too.",
+			edited(func(v *valdv1.ValdOperatorRelease) { v.Spec.Infrastructure[1].Clusters = nil }), "WaitingCreateVrs=False/Failed",
+		},
 		"TooLongName": {"The build refuses it.", edited(func(v *valdv1.ValdOperatorRelease) {
 			v.Spec.Infrastructure[0].Clusters[0].Name = strings.Repeat("a", 60)
 		}), "WaitingCreateVrs=False/Failed"},
-		"Config":        {"A configuration that cannot be read.", func(c *crossplane) { c.Settings.Vald.Config = map[string]any{"operator": map[string]any{"x": 1}} }, "WaitingCreateVrs=False/Failed"},
-		"Template":      {"A template that cannot be read.", func(c *crossplane) { c.Settings.Vald.DefaultTemplate = map[string]any{"spec": 1} }, "WaitingCreateVrs=False/Failed"},
-		"TemplateFile":  {"A template that cannot be read.", func(c *crossplane) { c.Settings.Vald.DefaultTemplateFile = []byte("{") }, "WaitingCreateVrs=False/Failed"},
-		"NoConfigMap":   {"A template that is not there.", func(c *crossplane) { c.Settings.Vald.DefaultTemplateFrom.Name = "gone" }, "WaitingCreateVrs=False/Failed"},
-		"NoGeneralNode": {"Matching finds no node.", func(c *crossplane) { c.Settings.Vald.Environment.RequireNodePoolMatch = "true" }, "WaitingCreateVrs=False/Failed"},
+		"Config": {
+			"A configuration that cannot be read.",
+			func(c *crossplane) { c.Settings.Vald.Config = map[string]any{"operator": map[string]any{"x": 1}} }, "WaitingCreateVrs=False/Failed",
+		},
+		"Template": {
+			"A template that cannot be read.", func(c *crossplane) { c.Settings.Vald.DefaultTemplate = map[string]any{"spec": 1} }, "WaitingCreateVrs=False/Failed",
+		},
+		"TemplateFile": {
+			"A template that cannot be read.", func(c *crossplane) { c.Settings.Vald.DefaultTemplateFile = []byte("{") }, "WaitingCreateVrs=False/Failed",
+		},
+		"NoConfigMap": {"A template that is not there.", func(c *crossplane) { c.Settings.Vald.DefaultTemplateFrom.Name = "gone" }, "WaitingCreateVrs=False/Failed"},
+		"NoGeneralNode": {
+			"Matching finds no node.", func(c *crossplane) { c.Settings.Vald.Environment.RequireNodePoolMatch = "true" }, "WaitingCreateVrs=False/Failed",
+		},
 		"ProviderConfig": {"An id that names no ProviderConfig.", func(c *crossplane) {
 			c.Settings.Vald.DeliverObjects, c.Settings.Vald.ProviderConfigName = true, "{nothing}"
 		}, "WaitingCreateVrs=False/Failed"},
 		"NobodysOverlay": {"An overlay of a wrong type.", edited(func(v *valdv1.ValdOperatorRelease) {
 			v.Spec.VectorEngine.Vald.Overlay = overlay(`{"spec":{"agent":1}}`)
 		}), "WaitingCreateVrs=False/Failed"},
-		"OverlayNoObject": {"An overlay of a wrong root.", edited(func(v *valdv1.ValdOperatorRelease) { v.Spec.VectorEngine.Vald.Overlay = overlay(`[]`) }), "WaitingCreateVrs=False/Failed"},
+		"OverlayNoObject": {
+			"An overlay of a wrong root.", edited(func(v *valdv1.ValdOperatorRelease) { v.Spec.VectorEngine.Vald.Overlay = overlay(`[]`) }),
+			"WaitingCreateVrs=False/Failed",
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -192,7 +212,8 @@ func TestMissingIDKeepsLast(t *testing.T) {
 		v.Spec.VectorEngine.Vald.Agent.NGT.SearchEdgeSize = 99
 	})
 	answer := c.settle(t)
-	const want = "Waiting for Cluster Creation. These clusters have no id in the spec, so the function uses their last ids: green-a (id-green-a), blue-a (id-blue-a)"
+	const want = "Waiting for Cluster Creation. " +
+		"These clusters have no id in the spec, so the function uses their last ids: green-a (id-green-a), blue-a (id-blue-a)"
 	if short(answer) != atRest || answer.Conditions[0].Message != want {
 		t.Errorf("want %s, %q\ngot  %s, %q", atRest, want, short(answer), answer.Conditions[0].Message)
 	}

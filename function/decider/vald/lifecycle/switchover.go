@@ -189,7 +189,8 @@ func (w world) switchPending(s switchover) []reconcile.Condition {
 	}{{awaitsUser, finding.SwitchUnconfirmed}, {awaitsCluster, finding.OldClusterUnreachable}, {awaitsSuccessor, finding.SuccessorNotDeployed}}
 	for _, r := range reasons {
 		if clusters := s.waiting[r.fate]; len(clusters) > 0 {
-			return w.optional(finding.SwitchPending, metav1.ConditionTrue, finding.New(r.reason, finding.Facts{"clusters": finding.Few(clusters), "ids": strings.Join(s.ids, ",")}))
+			return w.optional(finding.SwitchPending, metav1.ConditionTrue,
+				finding.New(r.reason, finding.Facts{"clusters": finding.Few(clusters), "ids": strings.Join(s.ids, ",")}))
 		}
 	}
 	if _, before := w.before[finding.SwitchPending]; !before {

@@ -28,11 +28,15 @@ func TestFateOfOldVald(t *testing.T) {
 		"SuccessorDeployed":       {"It may have no index.", oldVald{created: true, ready: true}, awaitsUser},
 		"SuccessorDeployedBefore": {"The switch began earlier.", oldVald{switching: true, settled: true, created: true, ready: true}, awaitsUser},
 		"Confirmed":               {"The user says that the new Vald has the index.", oldVald{switching: true, created: true, ready: true, confirmed: true}, deleted},
-		"Unreachable":             {"Its deletion would hang.", oldVald{switching: true, created: true, ready: true, confirmed: true, unreachable: true}, awaitsCluster},
-		"RemovedUnreachable":      {"Its deletion would hang.", oldVald{settled: true, created: true, ready: true, unreachable: true}, awaitsCluster},
-		"Immediately":             {"Like the Vald Operator.", oldVald{immediately: true, switching: true, created: true}, deleted},
-		"ImmediatelyNotCreated":   {"The Vald Operator also creates first.", oldVald{immediately: true}, awaitsSuccessor},
-		"Same":                    {"Deleting it would delete the new Vald.", oldVald{immediately: true, same: true, confirmed: true, created: true, ready: true}, detached},
+		"Unreachable": {
+			"Its deletion would hang.", oldVald{switching: true, created: true, ready: true, confirmed: true, unreachable: true}, awaitsCluster,
+		},
+		"RemovedUnreachable":    {"Its deletion would hang.", oldVald{settled: true, created: true, ready: true, unreachable: true}, awaitsCluster},
+		"Immediately":           {"Like the Vald Operator.", oldVald{immediately: true, switching: true, created: true}, deleted},
+		"ImmediatelyNotCreated": {"The Vald Operator also creates first.", oldVald{immediately: true}, awaitsSuccessor},
+		"Same": {
+			"Deleting it would delete the new Vald.", oldVald{immediately: true, same: true, confirmed: true, created: true, ready: true}, detached,
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -72,16 +76,19 @@ func TestSwitchAwaitsConfirmation(t *testing.T) {
 		old  string
 		want []string
 	}{
-		"ActiveEntry": {"Blue and green.", edited(func(v *valdv1.ValdOperatorRelease) { v.Spec.Infrastructure[2].Active = false }), edited(func(v *valdv1.ValdOperatorRelease) {
-			v.Spec.Infrastructure[0].Active, v.Spec.Infrastructure[2].Active = false, true
-		}), "green-a", []string{"ValdRelease/search-prod-blue-a"}},
-		"Renamed": {"The ValdRelease gets another name.", func(*crossplane) {}, edited(func(v *valdv1.ValdOperatorRelease) { v.Spec.Infrastructure[0].Clusters[0].Name = "new" }),
+		"ActiveEntry": {"Blue and green.", edited(func(v *valdv1.ValdOperatorRelease) { v.Spec.Infrastructure[2].Active = false }),
+			edited(func(v *valdv1.ValdOperatorRelease) {
+				v.Spec.Infrastructure[0].Active, v.Spec.Infrastructure[2].Active = false, true
+			}), "green-a", []string{"ValdRelease/search-prod-blue-a"}},
+		"Renamed": {"The ValdRelease gets another name.",
+			func(*crossplane) {}, edited(func(v *valdv1.ValdOperatorRelease) { v.Spec.Infrastructure[0].Clusters[0].Name = "new" }),
 			"green-a", []string{"ValdRelease/search-prod-blue-a", "ValdRelease/search-prod-new"}},
 		"ChangedID": {"Another cluster has the name.", func(c *crossplane) { c.Settings.Vald.DeliverObjects = true }, moved,
 			"green-a (id-green-a)", []string{"Object/search-prod-blue-a.id-blue-a", "Object/search-prod-green-a.new"}},
 		"Delivery": {"Vald moves to another cluster.", func(*crossplane) {}, func(c *crossplane) { c.Settings.Vald.DeliverObjects = true },
 			"blue-a, green-a", []string{"Object/search-prod-blue-a.id-blue-a", "Object/search-prod-green-a.id-green-a"}},
-		"DeliveryBack": {"Vald moves to this cluster.", func(c *crossplane) { c.Settings.Vald.DeliverObjects = true }, func(c *crossplane) { c.Settings.Vald.DeliverObjects = false },
+		"DeliveryBack": {"Vald moves to this cluster.", func(c *crossplane) { c.Settings.Vald.DeliverObjects = true },
+			func(c *crossplane) { c.Settings.Vald.DeliverObjects = false },
 			"blue-a (id-blue-a), green-a (id-green-a)", []string{"ValdRelease/search-prod-blue-a", "ValdRelease/search-prod-green-a"}},
 	}
 	for name, tc := range cases {
@@ -154,8 +161,11 @@ func TestRemovalNeedsNoConfirmation(t *testing.T) {
 		change func(*crossplane)
 		want   []string
 	}{
-		"Removed":  {"green-b has left the spec.", removed, greenB},
-		"Inactive": {"The entry is no longer active.", edited(func(v *valdv1.ValdOperatorRelease) { v.Spec.Infrastructure[2].Active = false }), []string{"Object/search-prod-blue-a.id-blue-a", "Object/search-prod-blue-b.id-blue-b"}},
+		"Removed": {"green-b has left the spec.", removed, greenB},
+		"Inactive": {
+			"The entry is no longer active.", edited(func(v *valdv1.ValdOperatorRelease) { v.Spec.Infrastructure[2].Active = false }),
+			[]string{"Object/search-prod-blue-a.id-blue-a", "Object/search-prod-blue-b.id-blue-b"},
+		},
 		"OtherUnreachable": {"Another cluster does not delay the deletion.", func(c *crossplane) {
 			c.clusters.unreachable["id-green-a"] = true
 			removed(c)

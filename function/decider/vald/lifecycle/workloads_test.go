@@ -35,10 +35,12 @@ func (c clusters) workloads(release *unstructured.Unstructured) map[string]*unst
 		ready = 0
 	}
 	if volume := v.Volume(); volume.Exists() {
-		claims = fmt.Sprintf("{spec: {storageClassName: %q, accessModes: [%s], resources: {requests: {storage: %q}}}}", volume.StorageClass, volume.AccessMode, volume.Size)
+		claims = fmt.Sprintf("{spec: {storageClassName: %q, accessModes: [%s], resources: {requests: {storage: %q}}}}",
+			volume.StorageClass, volume.AccessMode, volume.Size)
 	}
-	add("apps/v1", "StatefulSet", v.Agents().Name, fmt.Sprintf("{spec: {replicas: %d, podManagementPolicy: %q, volumeClaimTemplates: [%s]}, status: {readyReplicas: %d}}",
-		v.Agents().Replicas, v.Text("agent.podManagementPolicy", ""), claims, ready))
+	add("apps/v1", "StatefulSet", v.Agents().Name,
+		fmt.Sprintf("{spec: {replicas: %d, podManagementPolicy: %q, volumeClaimTemplates: [%s]}, status: {readyReplicas: %d}}",
+			v.Agents().Replicas, v.Text("agent.podManagementPolicy", ""), claims, ready))
 	add("apps/v1", "Deployment", v.Gateway().Name, "{spec: {replicas: 1}, status: {readyReplicas: 1}}")
 	add("v1", "Pod", v.Gateway().Name, `{status: {conditions: [{type: Ready, status: "True"}]}}`)
 	return out
@@ -59,7 +61,8 @@ func (c clusters) install(objects map[string]*unstructured.Unstructured) {
 }
 
 func isAuxiliaryObject(object *unstructured.Unstructured) bool {
-	return strings.HasPrefix(object.GetName(), lookupPrefix) || object.GetKind() == protocol.ObjectKind && slices.Contains([]string{"StatefulSet", "Deployment", "PersistentVolumeClaim"}, protocol.Manifest(object).GetKind())
+	return strings.HasPrefix(object.GetName(), lookupPrefix) || object.GetKind() == protocol.ObjectKind &&
+		slices.Contains([]string{"StatefulSet", "Deployment", "PersistentVolumeClaim"}, protocol.Manifest(object).GetKind())
 }
 
 // provideAuxiliary annotates a PVC, or reads a workload of another cluster.

@@ -24,11 +24,17 @@ func document(t *testing.T, text string) map[string]any {
 
 func TestUnknownFieldsAreRemoved(t *testing.T) {
 	cases := map[string]struct{ reason, document, want string }{
-		"Root":     {"Only spec and metadata of a document count.", "{apiVersion: x/v9, kind: Other, status: {a: 1}, notAField: {x: 1}, spec: {}}", "{spec: {}}"},
-		"Metadata": {"Only labels and annotations are a document's to choose.", "{metadata: {name: a, namespace: b, uid: c, labels: {d: e}, annotations: {f: g}}}", "{metadata: {labels: {d: e}, annotations: {f: g}}}"},
-		"Spec":     {"At any depth.", "{spec: {unknown: 1, agent: {unknown: {a: b}, minReplicas: 3}}}", "{spec: {agent: {minReplicas: 3}}}"},
-		"Free":     {"Objects that the schema leaves free keep everything.", "{spec: {agent: {nodeSelector: {disk: ssd}, tolerations: [{key: a, x: {y: [1]}}]}}}", "{spec: {agent: {nodeSelector: {disk: ssd}, tolerations: [{key: a, x: {y: [1]}}]}}}"},
-		"Null":     {"A null stays: it removes.", "{spec: {agent: null, gateway: {lb: {ingress: null}}}}", "{spec: {agent: null, gateway: {lb: {ingress: null}}}}"},
+		"Root": {"Only spec and metadata of a document count.", "{apiVersion: x/v9, kind: Other, status: {a: 1}, notAField: {x: 1}, spec: {}}", "{spec: {}}"},
+		"Metadata": {
+			"Only labels and annotations are a document's to choose.", "{metadata: {name: a, namespace: b, uid: c, labels: {d: e}, annotations: {f: g}}}",
+			"{metadata: {labels: {d: e}, annotations: {f: g}}}",
+		},
+		"Spec": {"At any depth.", "{spec: {unknown: 1, agent: {unknown: {a: b}, minReplicas: 3}}}", "{spec: {agent: {minReplicas: 3}}}"},
+		"Free": {
+			"Objects that the schema leaves free keep everything.", "{spec: {agent: {nodeSelector: {disk: ssd}, tolerations: [{key: a, x: {y: [1]}}]}}}",
+			"{spec: {agent: {nodeSelector: {disk: ssd}, tolerations: [{key: a, x: {y: [1]}}]}}}",
+		},
+		"Null": {"A null stays: it removes.", "{spec: {agent: null, gateway: {lb: {ingress: null}}}}", "{spec: {agent: null, gateway: {lb: {ingress: null}}}}"},
 		"NullInAnItem": {"An array is replaced whole, so a null in it removes nothing and goes.",
 			"{spec: {agent: {tolerations: [{key: a, effect: null}]}}}", "{spec: {agent: {tolerations: [{key: a}]}}}"},
 		"EmptyArray": {"An empty array stays: it replaces.", "{spec: {agent: {topologySpreadConstraints: []}}}", "{spec: {agent: {topologySpreadConstraints: []}}}"},
@@ -53,19 +59,36 @@ func TestWrongTypeNamesPath(t *testing.T) {
 		"TextForInt":     {"Text is no integer, even of digits.", "{spec: {agent: {minReplicas: '3'}}}", `spec.agent.minReplicas: must be an integer, not "3"`},
 		"IntForText":     {"A tag like 1.8 needs quotes.", "{spec: {agent: {image: {tag: 1.8}}}}", "spec.agent.image.tag: must be a string, not 1.8"},
 		"TextForBool":    {"Quoted true.", "{spec: {agent: {hpa: {enabled: 'true'}}}}", `spec.agent.hpa.enabled: must be a boolean, not "true"`},
-		"ObjectForArray": {"One toleration instead of a list.", "{spec: {agent: {tolerations: {key: a}}}}", "spec.agent.tolerations: must be an array, not an object"},
-		"Item":           {"An item of an array.", "{spec: {agent: {tolerations: [{key: a}, b]}}}", `spec.agent.tolerations[1]: must be an object, not "b"`},
-		"NullItem":       {"A null cannot be an item.", "{spec: {agent: {tolerations: [null]}}}", "spec.agent.tolerations[0]: must not be null"},
-		"Enum":           {"The API would refuse it later.", "{spec: {agent: {logging: {level: loud}}}}", `spec.agent.logging.level: must be one of debug, info, warn, error, fatal, not "loud"`},
-		"Minimum":        {"The API would refuse it later.", "{spec: {agent: {minReplicas: -1}}}", "spec.agent.minReplicas: must be at least 0, not -1"},
-		"Quantity":       {"Requests are quantities.", "{spec: {agent: {resources: {requests: {cpu: many}}}}}", `spec.agent.resources.requests.cpu: must be a quantity, not "many"`},
-		"Exponent":       {"Parsing it would take hours.", "{spec: {agent: {resources: {limits: {cpu: '1e-999999999'}}}}}", `spec.agent.resources.limits.cpu: must be a quantity, not "1e-999999999"`},
-		"QuantityType":   {"Requests are quantities.", "{spec: {agent: {resources: {limits: {cpu: true}}}}}", "spec.agent.resources.limits.cpu: must be a quantity, not true"},
-		"QuantityBelow":  {"Below resources at any depth.", "{spec: {agent: {initContainers: [{resources: {limits: {cpu: x}}}]}}}", `spec.agent.initContainers[0].resources.limits.cpu: must be a quantity, not "x"`},
-		"Metadata":       {"Of an object.", "{metadata: a}", `metadata: must be an object, not "a"`},
-		"Labels":         {"Of an object.", "{metadata: {labels: [a]}}", "metadata.labels: must be an object, not an array"},
-		"Label":          {"Labels are text.", "{metadata: {labels: {a: 1}}}", "metadata.labels.a: must be a string, not 1"},
-		"FirstOfMany":    {"Always the same one: a condition repeats it.", "{spec: {agent: {minReplicas: a, maxReplicas: b}}}", `spec.agent.maxReplicas: must be an integer, not "b"`},
+		"ObjectForArray": {
+			"One toleration instead of a list.", "{spec: {agent: {tolerations: {key: a}}}}", "spec.agent.tolerations: must be an array, not an object",
+		},
+		"Item":     {"An item of an array.", "{spec: {agent: {tolerations: [{key: a}, b]}}}", `spec.agent.tolerations[1]: must be an object, not "b"`},
+		"NullItem": {"A null cannot be an item.", "{spec: {agent: {tolerations: [null]}}}", "spec.agent.tolerations[0]: must not be null"},
+		"Enum": {
+			"The API would refuse it later.", "{spec: {agent: {logging: {level: loud}}}}",
+			`spec.agent.logging.level: must be one of debug, info, warn, error, fatal, not "loud"`,
+		},
+		"Minimum": {"The API would refuse it later.", "{spec: {agent: {minReplicas: -1}}}", "spec.agent.minReplicas: must be at least 0, not -1"},
+		"Quantity": {
+			"Requests are quantities.", "{spec: {agent: {resources: {requests: {cpu: many}}}}}", `spec.agent.resources.requests.cpu: must be a quantity, not "many"`,
+		},
+		"Exponent": {
+			"Parsing it would take hours.", "{spec: {agent: {resources: {limits: {cpu: '1e-999999999'}}}}}",
+			`spec.agent.resources.limits.cpu: must be a quantity, not "1e-999999999"`,
+		},
+		"QuantityType": {
+			"Requests are quantities.", "{spec: {agent: {resources: {limits: {cpu: true}}}}}", "spec.agent.resources.limits.cpu: must be a quantity, not true",
+		},
+		"QuantityBelow": {
+			"Below resources at any depth.", "{spec: {agent: {initContainers: [{resources: {limits: {cpu: x}}}]}}}",
+			`spec.agent.initContainers[0].resources.limits.cpu: must be a quantity, not "x"`,
+		},
+		"Metadata": {"Of an object.", "{metadata: a}", `metadata: must be an object, not "a"`},
+		"Labels":   {"Of an object.", "{metadata: {labels: [a]}}", "metadata.labels: must be an object, not an array"},
+		"Label":    {"Labels are text.", "{metadata: {labels: {a: 1}}}", "metadata.labels.a: must be a string, not 1"},
+		"FirstOfMany": {
+			"Always the same one: a condition repeats it.", "{spec: {agent: {minReplicas: a, maxReplicas: b}}}", `spec.agent.maxReplicas: must be an integer, not "b"`,
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

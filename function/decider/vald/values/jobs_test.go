@@ -32,10 +32,14 @@ func TestAddresses(t *testing.T) {
 		"Names":       {values: "{agent: {name: a}, gateway: {lb: {name: g}}}", want: vald("g.apps.svc:8081", "a-#.a.apps.svc:8081")},
 		"CommonPorts": {values: "{" + ports + "}", want: vald("vald-lb-gateway.apps.svc:2", "vald-agent-#.vald-agent.apps.svc:1")},
 		"OwnPorts": {
-			values: "{" + ports + ", agent: {server_config: {servers: {grpc: {port: 3, servicePort: 4}}}}, gateway: {lb: {server_config: {servers: {grpc: {port: 5}}}}}}",
-			want:   vald("vald-lb-gateway.apps.svc:2", "vald-agent-#.vald-agent.apps.svc:3"),
+			values: "{" + ports +
+				", agent: {server_config: {servers: {grpc: {port: 3, servicePort: 4}}}}, gateway: {lb: {server_config: {servers: {grpc: {port: 5}}}}}}",
+			want: vald("vald-lb-gateway.apps.svc:2", "vald-agent-#.vald-agent.apps.svc:3"),
 		},
-		"CommonTLS":  {values: "{defaults: {server_config: {tls: {enabled: true}}}, agent: {server_config: {tls: {enabled: false}}}}", refusal: "defaults.server_config.tls.enabled"},
+		"CommonTLS": {
+			values:  "{defaults: {server_config: {tls: {enabled: true}}}, agent: {server_config: {tls: {enabled: false}}}}",
+			refusal: "defaults.server_config.tls.enabled",
+		},
 		"GatewayTLS": {values: "gateway: {lb: {server_config: {tls: {enabled: true}}}}", refusal: "gateway.lb.server_config.tls.enabled"},
 		"Deployment": {values: "agent: {kind: Deployment}", refusal: "agent.kind"},
 		"NodePort":   {values: "agent: {serviceType: NodePort}", refusal: "agent.serviceType"},
