@@ -173,7 +173,7 @@ func (s *scene) servesDefinition(ctx context.Context) (string, bool) {
 		}
 		versions, _, _ := unstructured.NestedSlice(object.Object, "spec", "versions")
 		status, _, _ := unstructured.NestedMap(versions[0].(map[string]any), "schema", "openAPIV3Schema", "properties", "status", "properties")
-		for _, ofCrossplane := range []string{"conditions", "claimConditionTypes", "connectionDetails"} {
+		for _, ofCrossplane := range []string{"conditions", "claimConditionTypes", "connectionDetails", "crossplane"} {
 			delete(status, ofCrossplane)
 		}
 		fields[i] = slices.Sorted(maps.Keys(status))
