@@ -16,14 +16,18 @@ import (
 
 // A command of the agent.
 type command struct {
-	name, help string
+	name string
 	// runner points to a struct whose fields are the flags.
 	runner interface {
 		Run(ctx context.Context, out io.Writer) error
 	}
-	// hasImageOfServer says that the command runs with the image of the server's Pod. That Pod outlasts an upgrade of the function,
-	// whose new flags must stop no backup. Other commands refuse an unknown flag: without it, a restore could choose another backup.
-	hasImageOfServer bool
+	help string
+}
+
+// hasImageOfServer says that the command runs with the image of the server's Pod. That Pod outlasts an upgrade of the function,
+// whose new flags must stop no backup. Other commands refuse an unknown flag: without it, a restore could choose another backup.
+func (c command) hasImageOfServer() bool {
+	return c.name == arguments.CommandBackup || c.name == arguments.CommandContinuous || c.name == arguments.CommandAnnounce
 }
 
 // withOperands is a runner that also has arguments which are no flags.
@@ -75,7 +79,7 @@ func (c command) parse(given []string, out, errOut io.Writer) error {
 		fmt.Fprintf(out, "Usage: %s\n\n%s\n\nFlags:\n%s", usage, c.help, flags.FlagUsages())
 	}
 	flags.SetInterspersed(c.name != arguments.CommandHold) // The flags after its first operand are those of a backup.
-	if c.hasImageOfServer {
+	if c.hasImageOfServer() {
 		flags.ParseErrorsAllowlist.UnknownFlagsHandling = pflag.PassUnknownFlagToArgs
 	}
 	if err := flags.Parse(given); err != nil {
@@ -86,7 +90,7 @@ func (c command) parse(given []string, out, errOut io.Writer) error {
 	}
 	for _, rest := range flags.Args() {
 		name, _, _ := strings.Cut(rest, "=")
-		if !c.hasImageOfServer || !strings.HasPrefix(name, "--") {
+		if !c.hasImageOfServer() || !strings.HasPrefix(name, "--") {
 			return fmt.Errorf("unexpected argument %s", rest)
 		}
 		fmt.Fprintf(errOut, "ignoring %s, which this release does not have\n", name)

@@ -20,70 +20,22 @@ import (
 
 func commands() []command {
 	return []command{
-		{
-			name: arguments.CommandPrepare, runner: &prepare.Prepare{},
-			help: "Prepare the volume for the next server. An init container runs this command.",
-		},
-		{
-			name: arguments.CommandWatch, runner: &watch.Watch{},
-			help: "Be the proxy of a running server, keep its log, and answer the plugin. This command runs beside the server.",
-		},
-		{
-			name: arguments.CommandReport, runner: &watch.Report{},
-			help: "Pass a changed status of the volume to the function. This command runs beside watch.",
-		},
-		{
-			name: arguments.CommandGateway, runner: &proxy.Gateway{},
-			help: "Hold the requests of clients while the server restarts. A Deployment runs this command.",
-		},
-		{
-			name: arguments.CommandProxy, runner: &proxy.Proxy{},
-			help: "Check the tokens of clients. This command runs beside each frontend of a distributed Chroma.",
-		},
-		{
-			name: arguments.CommandBackup, runner: &backup.Backup{}, hasImageOfServer: true,
-			help: "Back up the database of a running server with restic. A CronJob runs this command.",
-		},
-		{
-			name: arguments.CommandRestore, runner: &restore.Restore{},
-			help: "Restore a backup into an empty volume. An init container runs this command.",
-		},
-		{
-			name: arguments.CommandSnapshots, runner: &backup.Snapshots{},
-			help: "List the backups of a Chroma. kubectl chroma backup list runs this command in a Job.",
-		},
-		{
-			name: arguments.CommandExport, runner: &backup.Export{},
-			help: "Back up a distributed Chroma or a Vald through its API. A CronJob runs this command.",
-		},
-		{
-			name: arguments.CommandImport, runner: &restore.Import{},
-			help: "Restore a backup through the API of a running system. A Pod runs this command.",
-		},
-		{
-			name: arguments.CommandHold, runner: &backup.Hold{},
-			help: "Refuse a backup. A CronJob has this command during a restore.",
-		},
-		{
-			name: arguments.CommandCopy, runner: &copying.Copy{},
-			help: "Copy records from one Chroma to another. kubectl chroma copy --job runs this command.",
-		},
-		{
-			name: arguments.CommandTenants, runner: &copying.Tenants{},
-			help: "List the tenants in Postgres. kubectl chroma copy runs this command in a Job.",
-		},
-		{
-			name: "inspect", runner: &prepare.Inspect{},
-			help: "Show the data format, the collections, and the state of their indexes and logs. No server may use the folder.",
-		},
-		{
-			name: arguments.CommandContinuous, runner: &backup.Continuous{}, hasImageOfServer: true,
-			help: "Save the new writes of a running server in steps. A Deployment runs this command.",
-		},
-		{
-			name: arguments.CommandAnnounce, runner: &backup.Announce{}, hasImageOfServer: true,
-			help: "Pass the events of a continuous backup to the function, from the same Pod.",
-		},
+		{arguments.CommandPrepare, &prepare.Prepare{}, "Prepare the volume for the next server. An init container runs this command."},
+		{arguments.CommandWatch, &watch.Watch{}, "Be the proxy of a running server, keep its log, and answer the plugin. This command runs beside the server."},
+		{arguments.CommandReport, &watch.Report{}, "Pass a changed status of the volume to the function. This command runs beside watch."},
+		{arguments.CommandGateway, &proxy.Gateway{}, "Hold the requests of clients while the server restarts. A Deployment runs this command."},
+		{arguments.CommandProxy, &proxy.Proxy{}, "Check the tokens of clients. This command runs beside each frontend of a distributed Chroma."},
+		{arguments.CommandBackup, &backup.Backup{}, "Back up the database of a running server with restic. A CronJob runs this command."},
+		{arguments.CommandRestore, &restore.Restore{}, "Restore a backup into an empty volume. An init container runs this command."},
+		{arguments.CommandSnapshots, &backup.Snapshots{}, "List the backups of a Chroma. kubectl chroma backup list runs this command in a Job."},
+		{arguments.CommandExport, &backup.Export{}, "Back up a distributed Chroma or a Vald through its API. A CronJob runs this command."},
+		{arguments.CommandImport, &restore.Import{}, "Restore a backup through the API of a running system. A Pod runs this command."},
+		{arguments.CommandHold, &backup.Hold{}, "Refuse a backup. A CronJob has this command during a restore."},
+		{arguments.CommandCopy, &copying.Copy{}, "Copy records from one Chroma to another. kubectl chroma copy --job runs this command."},
+		{arguments.CommandTenants, &copying.Tenants{}, "List the tenants in Postgres. kubectl chroma copy runs this command in a Job."},
+		{"inspect", &prepare.Inspect{}, "Show the data format, the collections, and the state of their indexes and logs. No server may use the folder."},
+		{arguments.CommandContinuous, &backup.Continuous{}, "Save the new writes of a running server in steps. A Deployment runs this command."},
+		{arguments.CommandAnnounce, &backup.Announce{}, "Pass the events of a continuous backup to the function, from the same Pod."},
 	}
 }
 

@@ -2,11 +2,6 @@ package proxy
 
 import "net/http"
 
-// ProtectHistory lets only clients with a token for the whole server through, because the history names the collections of all tenants.
-func ProtectHistory(tokens *Tokens, history http.Handler) http.Handler {
-	return ProtectNames(tokens, "the history", history)
-}
-
 // ProtectNames of all tenants in the answer of a handler. The refusal says what needs the token.
 func ProtectNames(tokens *Tokens, what string, handler http.Handler) http.Handler {
 	return http.HandlerFunc(func(response http.ResponseWriter, request *http.Request) {

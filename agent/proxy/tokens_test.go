@@ -85,7 +85,7 @@ func TestNamesNeedATokenForTheWholeServer(t *testing.T) {
 	} {
 		tokens, response := NewTokens(whole, test.limited, func(error) {}), httptest.NewRecorder()
 		request := &http.Request{Header: withToken(test.token)}
-		ProtectHistory(tokens, http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})).ServeHTTP(response, request)
+		ProtectNames(tokens, "the history", http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})).ServeHTTP(response, request)
 		if diff := cmp.Diff(test.want, want{tokens.HidesNames(request.Header), response.Code}); diff != "" {
 			t.Errorf("%s: -want, +got:\n%s", name, diff)
 		}

@@ -32,7 +32,7 @@ func (r Relay) Begin(message []byte) error {
 	if !r.InPod() {
 		return nil
 	}
-	return r.remember(relayed{Message: string(message)})
+	return store(r.Relayed, relayed{Message: string(message)})
 }
 
 // unstoredSuffix names the file with a status that prepare could not leave on the volume.
@@ -43,14 +43,7 @@ func (r Relay) KeepUnstored(status *v1alpha1.VolumeStatus) error {
 	if !r.InPod() {
 		return nil
 	}
-	text, err := json.Marshal(status)
-	if err == nil {
-		err = os.WriteFile(r.Relayed+unstoredSuffix, text, 0o600)
-	}
-	if err != nil {
-		return fmt.Errorf("cannot remember the status of the volume: %w", err)
-	}
-	return nil
+	return store(r.Relayed+unstoredSuffix, status)
 }
 
 // Unstored returns the status of KeepUnstored.
@@ -79,7 +72,7 @@ func (r Relay) Pass(message []byte, changed bool, log func(error)) (end bool) {
 	if !isNew {
 		return false
 	}
-	if err := r.remember(last); err != nil {
+	if err := store(r.Relayed, last); err != nil {
 		log(err)
 		return false
 	}
@@ -100,10 +93,10 @@ func (r Relay) last() relayed {
 	return last
 }
 
-func (r Relay) remember(last relayed) error {
-	text, err := json.Marshal(last)
+func store(path string, value any) error {
+	text, err := json.Marshal(value)
 	if err == nil {
-		err = os.WriteFile(r.Relayed, text, 0o600)
+		err = os.WriteFile(path, text, 0o600)
 	}
 	if err != nil {
 		return fmt.Errorf("cannot remember the status of the volume: %w", err)

@@ -32,7 +32,7 @@ func (s *sidecar) history() http.Handler {
 	if s.tokens == nil {
 		return counter
 	}
-	return proxy.ProtectHistory(s.tokens, counter)
+	return proxy.ProtectNames(s.tokens, "the history", counter) // It names the collections of all tenants.
 }
 
 // A counter runs one count at a time: the agent has little memory and CPU time, and may also be the proxy.

@@ -79,9 +79,6 @@ func (u *Usage) addIndex(c *chromadb.Collection, records, file int64) {
 	u.Largest = u.Largest[:min(len(u.Largest), report.MostCollections)]
 }
 
-// Tables returns the size of the database without its log and its free pages.
-func (u Usage) Tables() int64 { return u.database - u.FreePages - u.Log }
-
 // Erasure estimates what a request to compact does.
 func (u Usage) Erasure() report.CompactEstimate {
 	database := u.database - u.FreePages - (u.Log - u.presentLog)
