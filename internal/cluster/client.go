@@ -101,9 +101,6 @@ func (c *Client) Config() *rest.Config { return rest.CopyConfig(c.config) }
 
 func (c *Client) resource(kind schema.GroupVersionKind, namespace string) dynamic.ResourceInterface {
 	plural, _ := meta.UnsafeGuessKindToResource(kind)
-	if namespace == "" {
-		return c.dynamic.Resource(plural)
-	}
 	return c.dynamic.Resource(plural).Namespace(namespace)
 }
 

@@ -57,12 +57,8 @@ func (r Release) buildChart() error {
 	compressed := gzip.NewWriter(content)
 	archive := tar.NewWriter(compressed)
 	for _, path := range slices.Sorted(maps.Keys(files)) {
-		header := &tar.Header{Name: cluster.Name + "/" + path, Typeflag: tar.TypeReg, Mode: 0o644, Size: int64(len(files[path])), Format: tar.FormatUSTAR}
-		if err := archive.WriteHeader(header); err != nil {
-			return fmt.Errorf("cannot archive %s: %w", path, err)
-		}
-		if _, err := archive.Write([]byte(files[path])); err != nil {
-			return fmt.Errorf("cannot archive %s: %w", path, err)
+		if err := addContent(archive, cluster.Name+"/"+path, 0o644, []byte(files[path])); err != nil {
+			return err
 		}
 	}
 	if err := errors.Join(archive.Close(), compressed.Close()); err != nil {

@@ -57,14 +57,17 @@ func addFile(archive *tar.Writer, path string, mode int64) error {
 	if err != nil {
 		return fmt.Errorf("cannot read a file of the image: %w", err)
 	}
-	header := &tar.Header{Name: filepath.Base(path), Typeflag: tar.TypeReg, Mode: mode, Size: int64(len(content)), Format: tar.FormatUSTAR}
-	if err := archive.WriteHeader(header); err != nil {
-		return fmt.Errorf("cannot archive %s: %w", path, err)
-	}
-	if _, err := archive.Write(content); err != nil {
-		return fmt.Errorf("cannot archive %s: %w", path, err)
-	}
+	return addContent(archive, filepath.Base(path), mode, content)
+}
 
+func addContent(archive *tar.Writer, path string, mode int64, content []byte) error {
+	err := archive.WriteHeader(&tar.Header{Name: path, Typeflag: tar.TypeReg, Mode: mode, Size: int64(len(content)), Format: tar.FormatUSTAR})
+	if err == nil {
+		_, err = archive.Write(content)
+	}
+	if err != nil {
+		return fmt.Errorf("cannot archive %s: %w", path, err)
+	}
 	return nil
 }
 

@@ -18,6 +18,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	manifests "github.com/function-chroma/function-chroma/package/cluster"
 )
 
@@ -84,7 +85,7 @@ func (i Installation) pending(ctx context.Context, definitions *definitionWatch)
 			waiting = append(waiting, trouble)
 		} else if kind != cluster.Function() {
 			// A Configuration is healthy even if the API server refuses the CRDs of its definitions.
-			unapplied, err := definitions.pending(ctx, text(found, "status", "currentRevision"))
+			unapplied, err := definitions.pending(ctx, untyped.Text(found, "status", "currentRevision"))
 			if err != nil {
 				return "", err
 			}
@@ -124,7 +125,7 @@ func TroubleOf(of *unstructured.Unstructured) string {
 			return name
 		}
 	}
-	if text(of, "status", "currentIdentifier") != text(of, "spec", "package") { // The conditions are about the previous version.
+	if untyped.Text(of, "status", "currentIdentifier") != untyped.Text(of, "spec", "package") { // The conditions are about the previous version.
 		return name
 	}
 	return ""
@@ -134,18 +135,13 @@ func TroubleOf(of *unstructured.Unstructured) string {
 func troubleOfProvider(providers []*unstructured.Unstructured) string {
 	trouble := "provider-kubernetes"
 	for _, provider := range providers {
-		if strings.Contains(text(provider, "spec", "package"), "provider-kubernetes") {
+		if strings.Contains(untyped.Text(provider, "spec", "package"), "provider-kubernetes") {
 			if trouble = TroubleOf(provider); trouble == "" {
 				break
 			}
 		}
 	}
 	return trouble
-}
-
-func text(of *unstructured.Unstructured, path ...string) string {
-	value, _, _ := unstructured.NestedString(of.Object, path...)
-	return value
 }
 
 // await a step until it names nothing to wait for. An API server with new kinds can fail for a moment, so only a refusal ends the wait.

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/function-chroma/function-chroma/internal/cluster"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	manifests "github.com/function-chroma/function-chroma/package/cluster"
 )
 
@@ -65,13 +66,9 @@ func installedNamespace(ctx context.Context, client *cluster.Client) (string, er
 	kind := schema.GroupVersionKind{Group: "rbac.authorization.k8s.io", Version: "v1", Kind: "ClusterRoleBinding"}
 	binding, err := client.Find(ctx, kind, "", manifests.Name+":objects")
 	namespace := ""
-	if binding != nil {
-		subjects, _, _ := unstructured.NestedSlice(binding.Object, "subjects")
-		for _, subject := range subjects {
-			fields, _ := subject.(map[string]any)
-			of, _ := fields["namespace"].(string)
-			namespace = cmp.Or(namespace, of)
-		}
+	for subject := range untyped.Items(binding, "subjects") {
+		of, _ := subject["namespace"].(string)
+		namespace = cmp.Or(namespace, of)
 	}
 	return cmp.Or(namespace, manifests.DefaultNamespace), err
 }
