@@ -1,23 +1,22 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"os"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/pflag"
+
+	"github.com/function-chroma/function-chroma/internal/arguments"
 )
 
 // checksDisabled is the value of --checks that connects to nothing.
 const checksDisabled = "Disabled"
 
-// Annotations of a flag.
-const (
-	flagVariable = "variable" // The environment variable that sets it.
-	flagChoices  = "choices"  // All values that it takes.
-)
+// flagVariable is the annotation of a flag with the environment variable that sets it.
+const flagVariable = "variable"
 
 // CLI has the flags of the function and what its environment sets.
 type CLI struct {
@@ -89,15 +88,15 @@ func (c *CLI) flags() *pflag.FlagSet {
 		f.Lookup(name).Annotations = map[string][]string{flagVariable: {variable}}
 		f.Lookup(name).Usage += " ($" + variable + ")"
 	}
-	f.Lookup("checks").Annotations = map[string][]string{flagChoices: {"Enabled", checksDisabled}}
-	f.Lookup("hook-event").Annotations = map[string][]string{flagChoices: {"", "takeover", "install", "delete"}}
+	f.Lookup("checks").Annotations = map[string][]string{arguments.Choices: {"Enabled", checksDisabled}}
+	f.Lookup("hook-event").Annotations = map[string][]string{arguments.Choices: {"", "takeover", "install", "delete"}}
 	return f
 }
 
 // parse the arguments. A flag that they lack comes from its environment variable.
-func parse(arguments []string) (cli CLI, err error) {
+func parse(given []string) (cli CLI, err error) {
 	flags := cli.flags()
-	if err := flags.Parse(arguments); err != nil {
+	if err := flags.Parse(given); err != nil {
 		return CLI{}, fmt.Errorf("%w: see --help", err)
 	}
 	if flags.NArg() > 0 {
@@ -108,10 +107,10 @@ func parse(arguments []string) (cli CLI, err error) {
 			err = complete(flag)
 		}
 	})
-	return cli, err
+	return cli, cmp.Or(err, arguments.Check(flags))
 }
 
-// complete a flag from the environment, and check its value.
+// complete a flag from the environment.
 func complete(flag *pflag.Flag) error {
 	for _, variable := range flag.Annotations[flagVariable] {
 		value := os.Getenv(variable)
@@ -124,9 +123,6 @@ func complete(flag *pflag.Flag) error {
 		} else if err := flag.Value.Set(value); err != nil {
 			return fmt.Errorf("cannot use %s: %w", variable, err)
 		}
-	}
-	if choices := flag.Annotations[flagChoices]; choices != nil && !slices.Contains(choices, flag.Value.String()) {
-		return fmt.Errorf("--%s must be one of %q, not %q", flag.Name, choices, flag.Value)
 	}
 	return nil
 }

@@ -137,12 +137,9 @@ func (s *Server) stop() error {
 		close(done)
 	}()
 
-	grace := time.NewTimer(s.gracePeriod)
-	defer grace.Stop()
-
 	select {
 	case <-done:
-	case <-grace.C:
+	case <-time.After(s.gracePeriod):
 		s.log.Info("Cutting off the calls that are still in flight")
 		s.grpc.Stop()
 	}

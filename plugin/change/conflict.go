@@ -130,7 +130,7 @@ func undoersOf(object *unstructured.Unstructured, path []string, value any) map[
 	}
 	// Most programs that write a Secret replace all its keys.
 	all[Program] = append(all[Program], WritersOf(object, "data")[Program]...)
-	_, isComposed := previous.Manager(object)
+	isComposed := previous.IsComposed(object)
 	if owner := metav1.GetControllerOf(object); owner != nil && !isComposed {
 		all[Controller] = append(all[Controller], owner.Kind+" "+owner.Name)
 	}
@@ -141,7 +141,7 @@ func undoersOf(object *unstructured.Unstructured, path []string, value any) map[
 // unappliedBy returns the GitOps tools of an object, if a user has set a field of its spec.
 func unappliedBy(object *unstructured.Unstructured, path []string) []string {
 	isUser := func(owner previous.Owner) bool { return kindOf(owner.Manager) == User }
-	_, isComposed := previous.Manager(object) // Crossplane applies each time.
+	isComposed := previous.IsComposed(object) // Crossplane applies each time.
 	if path[0] != "spec" || isComposed || valueAt(LastApplied(object), path) != nil ||
 		!slices.ContainsFunc(previous.Owners(object, path...), isUser) {
 		return nil

@@ -2,6 +2,7 @@
 package observe
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"time"
@@ -60,9 +61,7 @@ func New(xr *unstructured.Unstructured, with settings.Settings, now time.Time) r
 		Observed: map[string]*unstructured.Unstructured{}, OfEarlierSteps: map[string]bool{}, Required: map[string]reconcile.Found{},
 	}
 	// kubectl fills in the namespace of a manifest that names none. Offline commands do not.
-	if out.Namespace == "" {
-		out.Namespace = defaultNamespace
-	}
+	out.Namespace = cmp.Or(out.Namespace, defaultNamespace)
 	// A cluster-scoped XR stands behind a claim: what it composes is named after the claim and lives in its namespace.
 	if name, ok, _ := unstructured.NestedString(xr.Object, "spec", "claimRef", "name"); ok {
 		namespace, _, _ := unstructured.NestedString(xr.Object, "spec", "claimRef", "namespace")

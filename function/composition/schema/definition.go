@@ -8,6 +8,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/function/shared/protocol"
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // askDefinition is the name of the question for the CompositeResourceDefinition.
@@ -30,10 +31,7 @@ func schemaInEffect(request reconcile.Request) map[string]any {
 	if definition == nil || !isEstablished(definition) {
 		return request.Schema
 	}
-	field, _, _ := unstructured.NestedFieldNoCopy(definition.Object, "spec", "versions")
-	versions, _ := field.([]any)
-	for _, item := range versions {
-		version, _ := item.(map[string]any)
+	for version := range untyped.Items(definition, "spec", "versions") {
 		found, _, _ := unstructured.NestedFieldNoCopy(version, "schema", "openAPIV3Schema")
 		if schema, ok := found.(map[string]any); ok && version["name"] == request.XR.GroupVersionKind().Version {
 			return schema

@@ -28,21 +28,12 @@ func killOf(pod corev1.Pod, component string) (found kill) {
 	for _, status := range pod.Status.ContainerStatuses {
 		for _, end := range []*corev1.ContainerStateTerminated{status.LastTerminationState.Terminated, status.State.Terminated} {
 			if status.Name == container && end != nil && end.Reason == string(finding.OOMKilled) {
-				resources := resourcesOf(pod.Spec, container)
+				resources := protocol.Container(pod.Spec, container).Resources
 				found = kill{component: component, pod: pod.Name, at: end.FinishedAt.Time, limit: *resources.Limits.Memory()}
 			}
 		}
 	}
 	return found
-}
-
-func resourcesOf(pod corev1.PodSpec, name string) corev1.ResourceRequirements {
-	for _, container := range pod.Containers {
-		if container.Name == name {
-			return container.Resources
-		}
-	}
-	return corev1.ResourceRequirements{}
 }
 
 // facts for the advice. It doubles the limit, because the need at the time of the kill is unknown.
@@ -93,7 +84,7 @@ func (s system) compactorFacts() finding.Facts {
 		return facts
 	}
 	observed, exists := s.workloads[component.Name]
-	resources := resourcesOf(observed.Spec.Template.Spec, component.Workload)
+	resources := protocol.Container(observed.Spec.Template.Spec, component.Workload).Resources
 	switch limit, request := resources.Limits.Cpu(), resources.Requests.Cpu(); {
 	case !exists:
 	case !limit.IsZero() && limit.CmpInt64(2) < 0:

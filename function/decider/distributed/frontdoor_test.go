@@ -14,6 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/decider/distributed"
 	"github.com/function-chroma/function-chroma/function/decider/distributed/chart"
 	"github.com/function-chroma/function-chroma/function/feature/gateway"
+	"github.com/function-chroma/function-chroma/function/shared/protocol"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -23,7 +24,7 @@ import (
 func (c *cluster) converge() (restarted []string) {
 	template := func(name string) string {
 		of, _, _ := unstructured.NestedMap(c.Resource(workloadRole(name)).Object, "spec", "template")
-		return chart.Fingerprint(of)
+		return protocol.Fingerprint(of)
 	}
 	components, before := distributed.Versions()[0].Components, map[string]string{}
 	for _, component := range components {

@@ -176,8 +176,7 @@ func (s system) redact(said string) string {
 }
 
 func podReady(pod corev1.Pod) bool {
-	ready := protocol.PodCondition(&pod, corev1.PodReady)
-	return ready.Status == corev1.ConditionTrue && pod.DeletionTimestamp == nil
+	return protocol.IsReady(&pod) && pod.DeletionTimestamp == nil
 }
 
 // notReadySince is when a Pod stopped being ready, or was created.

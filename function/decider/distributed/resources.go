@@ -16,6 +16,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/shared/previous"
 	"github.com/function-chroma/function-chroma/function/shared/protocol"
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // resources to compose, with what becomes of each.
@@ -138,12 +139,8 @@ func (s system) withPreviousTemplate(wanted chart.Object) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	containers, _, _ := unstructured.NestedSlice(before, "spec", "template", "spec", "containers")
-	ours := slices.ContainsFunc(containers, func(container any) bool {
-		fields, _ := container.(map[string]any)
-		return fields["image"] != nil
-	})
-	if !ours {
+	containers := slices.Collect(untyped.Items(&unstructured.Unstructured{Object: before}, "spec", "template", "spec", "containers"))
+	if !slices.ContainsFunc(containers, func(container map[string]any) bool { return container["image"] != nil }) {
 		return wanted.Manifest, nil
 	}
 	manifest := *reconcile.Convert[map[string]any](wanted.Manifest)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/decider/distributed/chart"
+	"github.com/function-chroma/function-chroma/function/shared/protocol"
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
 )
 
@@ -130,17 +131,11 @@ func (w workload) updated() bool {
 // commit of the image that the workload runs, by its tag. A webhook can set a mirror, a digest or another container. Only
 // pinned: the image has a digest and no tag, which does not show its version.
 func (w workload) commit() (commit string, pinned bool) {
-	for _, container := range w.Spec.Template.Spec.Containers {
-		if container.Name != w.Name {
-			continue
-		}
-		image, _, digest := strings.Cut(container.Image, "@")
-		if at := strings.LastIndex(image, ":"); at > strings.LastIndex(image, "/") {
-			return image[at+1:], false
-		}
-		return "", digest
+	image, _, digest := strings.Cut(w.imageOf(w.Name), "@")
+	if at := strings.LastIndex(image, ":"); at > strings.LastIndex(image, "/") {
+		return image[at+1:], false
 	}
-	return "", false
+	return "", digest
 }
 
 // refusal is what the API server said when it refused a Pod of a Deployment. For a StatefulSet only an event has it.
@@ -155,12 +150,7 @@ func (w workload) refusal() string {
 
 // imageOf returns the image of a container. Empty: the workload has no such container.
 func (w workload) imageOf(name string) string {
-	for _, container := range w.Spec.Template.Spec.Containers {
-		if container.Name == name {
-			return container.Image
-		}
-	}
-	return ""
+	return protocol.Container(w.Spec.Template.Spec, name).Image
 }
 
 // keepsTrying says whether a compactor never gives up on a collection.

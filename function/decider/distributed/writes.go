@@ -7,7 +7,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/decider/distributed/chart"
 	"github.com/function-chroma/function-chroma/function/feature/restore"
 	"github.com/function-chroma/function-chroma/function/shared/protocol"
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
@@ -33,7 +32,7 @@ func (s system) input() protocol.Input {
 	if len(in.Retries) > 0 || meta.IsStatusConditionFalse(in.Conditions, "Synced") {
 		in.Content = make(map[string]string, len(s.wanted))
 		for role, object := range s.wanted {
-			in.Content[role] = chart.Fingerprint(object.Manifest)
+			in.Content[role] = protocol.Fingerprint(object.Manifest)
 		}
 	}
 	return in

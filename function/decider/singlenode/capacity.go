@@ -53,11 +53,8 @@ func (p *serverPod) needs() *chroma.Needs {
 
 // memoryLimit of the server in the Pod.
 func (p *serverPod) memoryLimit() int64 {
-	at := slices.IndexFunc(p.Spec.Containers, func(c corev1.Container) bool { return c.Name == objects.Container })
-	if at < 0 {
-		return 0
-	}
-	return p.Spec.Containers[at].Resources.Limits.Memory().Value()
+	limits := protocol.Container(p.Spec, objects.Container).Resources.Limits
+	return limits.Memory().Value()
 }
 
 // lastKill of a container with the server's limit, or else an earlier one. A compaction has a condition of its own.

@@ -3,7 +3,6 @@ package singlenode
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -15,9 +14,11 @@ import (
 	"github.com/function-chroma/function-chroma/function/decider/singlenode/objects"
 	"github.com/function-chroma/function-chroma/function/decider/singlenode/versioning"
 	"github.com/function-chroma/function-chroma/function/shared/ledger"
+	"github.com/function-chroma/function-chroma/function/shared/protocol"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/image"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // An edit of the image of our Pod by others: by a webhook when the Pod was created, or manually later.
@@ -153,10 +154,8 @@ func ownImage(intent map[string]any) string {
 
 // containerIn the intent of a Pod: that of the server.
 func containerIn(intent map[string]any) map[string]any {
-	found, _, _ := unstructured.NestedFieldNoCopy(intent, "spec", "containers")
-	containers, _ := found.([]any)
-	for _, item := range containers {
-		if container, _ := item.(map[string]any); container["name"] == objects.Container {
+	for container := range untyped.Items(&unstructured.Unstructured{Object: intent}, "spec", "containers") {
+		if container["name"] == objects.Container {
 			return container
 		}
 	}
@@ -164,13 +163,7 @@ func containerIn(intent map[string]any) map[string]any {
 }
 
 // serverImage returns the image of the server's container.
-func (p *serverPod) serverImage() string {
-	i := slices.IndexFunc(p.Spec.Containers, func(c corev1.Container) bool { return c.Name == objects.Container })
-	if i < 0 {
-		return ""
-	}
-	return p.Spec.Containers[i].Image
-}
+func (p *serverPod) serverImage() string { return protocol.Container(p.Spec, objects.Container).Image }
 
 // corrected Pod with another image. The API server refuses the write if a container has started meanwhile.
 func corrected(intent map[string]any, spec *chroma.ChromaSpec, next versioning.Candidate) map[string]any {

@@ -183,7 +183,7 @@ func (w *world) readPod(object *unstructured.Unstructured) (err error) {
 	}
 	w.pod.readReports()
 	w.pod.recallLostReport(w.memory)
-	if _, managed := previous.Manager(object); !managed {
+	if !previous.IsComposed(object) {
 		return nil
 	}
 	w.pod.intent, err = previous.Intent(object)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/function/shared/previous"
 	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // retryTime is longer than a Job waits between two of its Pods.
@@ -51,11 +52,7 @@ func isSuspendedByFunction(cronJob *unstructured.Unstructured) bool {
 // paused suspends or resumes the manifest of a CronJob. A user can still create a Job from a suspended CronJob, so a
 // restore also changes its command.
 func paused(cronJob map[string]any, server Server) map[string]any {
-	containers, _, _ := unstructured.NestedFieldNoCopy(
-		cronJob, "spec", "jobTemplate", "spec", "template", "spec", "containers")
-	list, _ := containers.([]any)
-	for _, item := range list {
-		container, _ := item.(map[string]any)
+	for container := range untyped.Items(&unstructured.Unstructured{Object: cronJob}, "spec", "jobTemplate", "spec", "template", "spec", "containers") {
 		command, _ := container["args"].([]any)
 		switch held := slices.Contains(command, any(arguments.CommandHold)); {
 		case server.Restoring && !held:

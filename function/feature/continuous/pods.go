@@ -2,7 +2,6 @@ package continuous
 
 import (
 	"encoding/json"
-	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -36,13 +35,9 @@ func (b Backup) Ahead() chroma.NewerBackup {
 
 // owns says whether a Pod is not that of an earlier Chroma with the same name.
 func (b Backup) owns(pod corev1.Pod) bool {
-	return slices.ContainsFunc(pod.Spec.Containers, func(container corev1.Container) bool {
-		if container.Name != chroma.ContainerContinuous {
-			return false
-		}
-		command, _ := arguments.Parse[arguments.Continuous](container.Args) // Other arguments have no UID.
-		return command.UID == string(b.Full.UID)
-	})
+	container := protocol.Container(pod.Spec, chroma.ContainerContinuous)
+	command, _ := arguments.Parse[arguments.Continuous](container.Args) // Other arguments have no UID.
+	return container.Name != "" && command.UID == string(b.Full.UID)
 }
 
 // AwaitsPod says whether the spec wants a Pod that no quota counts yet.

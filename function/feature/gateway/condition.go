@@ -81,7 +81,7 @@ func (d decision) podTrouble() string {
 	seen, reachable := d.gateway.observed, d.server.HealthyFor > startTime
 	pods := slices.SortedFunc(slices.Values(seen.pods), func(x, y corev1.Pod) int { return cmp.Compare(x.Name, y.Name) })
 	for _, pod := range pods {
-		if isReady(pod) || protocol.Ended(&pod) || pod.GetDeletionTimestamp() != nil {
+		if protocol.IsReady(&pod) || protocol.Ended(&pod) || pod.GetDeletionTimestamp() != nil {
 			continue
 		}
 		switch found, age := protocol.PodFinding(pod), d.Now.Sub(pod.CreationTimestamp.Time); {

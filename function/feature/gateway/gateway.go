@@ -204,7 +204,7 @@ func (g Gateway) hasOtherAccess() bool {
 		return false
 	}
 	pods := slices.DeleteFunc(slices.Clone(g.observed.pods), func(pod corev1.Pod) bool {
-		return !isReady(pod) || pod.GetDeletionTimestamp() != nil
+		return !protocol.IsReady(&pod) || pod.GetDeletionTimestamp() != nil
 	})
 	if len(pods) == 0 { // They are only read during a rollout.
 		pods = []corev1.Pod{{Spec: g.observed.deployment.Spec.Template.Spec}}
@@ -225,10 +225,4 @@ func (g Gateway) secretNames(of *chroma.Access) [3]string {
 		of.LimitedTokensSecretName(g.Name),
 		ptr.Deref(of.TLSSecret, chroma.SecretReference{}).Name,
 	}
-}
-
-func isReady(pod corev1.Pod) bool {
-	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
-	})
 }

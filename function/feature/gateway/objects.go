@@ -23,6 +23,7 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/shared/access"
+	"github.com/function-chroma/function-chroma/function/shared/protocol"
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
 	"github.com/function-chroma/function-chroma/function/shared/workload"
 	"github.com/function-chroma/function-chroma/internal/arguments"
@@ -209,12 +210,7 @@ func (d Deployment) needsMoreThan(deployment *appsv1.Deployment) bool {
 func imageOf(deployment *appsv1.Deployment) string { return containerOf(deployment).Image }
 
 func containerOf(deployment *appsv1.Deployment) corev1.Container {
-	containers := deployment.Spec.Template.Spec.Containers
-	isGateway := func(c corev1.Container) bool { return c.Name == chroma.ComponentGateway }
-	if i := slices.IndexFunc(containers, isGateway); i >= 0 {
-		return containers[i]
-	}
-	return corev1.Container{}
+	return protocol.Container(deployment.Spec.Template.Spec, chroma.ComponentGateway)
 }
 
 // ServerService lets the gateway reach the server. For a hibernated Chroma, it leads to a port of the gateway itself:

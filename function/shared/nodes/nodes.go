@@ -102,8 +102,7 @@ func StateOf(pod *corev1.Pod, answers map[string]reconcile.Found) State {
 // isAwaited says whether a Pod is not ready, and no other Pod takes its place yet. An evicted Pod stays for as long as
 // its Node is lost, but a ReplicaSet or a Job has replaced it.
 func isAwaited(pod *corev1.Pod) bool {
-	isReady := protocol.PodCondition(pod, corev1.PodReady).Status == corev1.ConditionTrue
-	if isReady || pod.Spec.NodeName == "" || protocol.Ended(pod) {
+	if protocol.IsReady(pod) || pod.Spec.NodeName == "" || protocol.Ended(pod) {
 		return false
 	}
 	return pod.DeletionTimestamp == nil || !isReplaceable(pod)

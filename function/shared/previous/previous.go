@@ -15,27 +15,22 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // ManagerPrefix begins the field manager with which Crossplane applies composed objects: the prefix and 64 hex digits,
 // one per XR.
 const ManagerPrefix = "apiextensions.crossplane.io/composed/"
 
-// Manager under which Crossplane applied the object. An adopted object has an entry of each XR: the newest counts.
-func Manager(observed *unstructured.Unstructured) (string, bool) {
-	entry := newest(observed)
-	manager, _ := entry["manager"].(string)
-	return manager, entry != nil
-}
+// IsComposed says whether Crossplane has applied an object.
+func IsComposed(observed *unstructured.Unstructured) bool { return newest(observed) != nil }
 
-// newest entry of Crossplane in managedFields. The typed accessor would encode all fields again.
+// newest entry of Crossplane in managedFields: an adopted object has one of each XR. The typed accessor would encode all fields again.
 func newest(observed *unstructured.Unstructured) map[string]any {
-	entries, _, _ := unstructured.NestedFieldNoCopy(observed.Object, "metadata", "managedFields")
-	list, _ := entries.([]any)
 	var found map[string]any
 	var since time.Time
-	for _, item := range list {
-		entry, _ := item.(map[string]any)
+	for entry := range untyped.Items(observed, "metadata", "managedFields") {
 		manager, _ := entry["manager"].(string)
 		subresource, _ := entry["subresource"].(string)
 		if entry["operation"] != string(metav1.ManagedFieldsOperationApply) || subresource != "" || !strings.HasPrefix(manager, ManagerPrefix) {
@@ -68,11 +63,8 @@ func Owners(observed *unstructured.Unstructured, path ...string) []Owner {
 		}
 		fields = append(fields, name)
 	}
-	entries, _, _ := unstructured.NestedFieldNoCopy(observed.Object, "metadata", "managedFields")
-	list, _ := entries.([]any)
 	var owners []Owner
-	for _, item := range list {
-		entry, _ := item.(map[string]any)
+	for entry := range untyped.Items(observed, "metadata", "managedFields") {
 		if subresource, _ := entry["subresource"].(string); subresource != "" {
 			continue
 		}

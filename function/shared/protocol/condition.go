@@ -10,6 +10,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // slow is the longest time to the next reconciliation while Crossplane's circuit breaker is open: then it drops watch
@@ -77,13 +78,8 @@ func ConditionOf(object *unstructured.Unstructured, kind string) metav1.Conditio
 
 // conditionIn an observed object, as it is written there. Nil: there is none.
 func conditionIn(object *unstructured.Unstructured, kind string) map[string]any {
-	if object == nil {
-		return nil
-	}
-	found, _, _ := unstructured.NestedFieldNoCopy(object.Object, "status", "conditions")
-	list, _ := found.([]any)
-	for _, item := range list {
-		if fields, _ := item.(map[string]any); fields["type"] == kind {
+	for fields := range untyped.Items(object, "status", "conditions") {
+		if fields["type"] == kind {
 			return fields
 		}
 	}

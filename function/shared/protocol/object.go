@@ -86,9 +86,6 @@ func Manifest(object *unstructured.Unstructured) *unstructured.Unstructured {
 
 // Trouble that the provider reports about an Object, empty without any. The Object can be nil.
 func Trouble(object *unstructured.Unstructured) string {
-	if object == nil {
-		return ""
-	}
 	if synced := ConditionOf(object, "Synced"); synced.Status == metav1.ConditionFalse {
 		return synced.Message
 	}

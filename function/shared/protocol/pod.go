@@ -60,10 +60,8 @@ func containerFinding(status corev1.ContainerStatus) finding.Finding {
 
 // TerminationMessage of a container that ended. It can contain credentials.
 func TerminationMessage(pod corev1.Pod, container string) string {
-	for _, status := range pod.Status.ContainerStatuses {
-		if ended := Terminated(status); ended != nil && status.Name == container {
-			return strings.TrimSpace(ended.Message)
-		}
+	if ended := Terminated(ContainerStatus(pod, container)); ended != nil {
+		return strings.TrimSpace(ended.Message)
 	}
 	return ""
 }
@@ -93,9 +91,24 @@ func Terminated(status corev1.ContainerStatus) *corev1.ContainerStateTerminated 
 	return cmp.Or(status.State.Terminated, status.LastTerminationState.Terminated)
 }
 
+// IsReady says whether the condition Ready of a Pod is true.
+func IsReady(pod *corev1.Pod) bool {
+	return PodCondition(pod, corev1.PodReady).Status == corev1.ConditionTrue
+}
+
 // Ended says whether the Pod has ended for good, so that it is replaced.
 func Ended(pod *corev1.Pod) bool {
 	return pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded
+}
+
+// Container returns an empty container if the Pod has none with this name.
+func Container(pod corev1.PodSpec, name string) corev1.Container {
+	for _, container := range pod.Containers {
+		if container.Name == name {
+			return container
+		}
+	}
+	return corev1.Container{}
 }
 
 // ContainerStatus returns the status of a container. It is empty until the kubelet reports it.

@@ -3,11 +3,13 @@
 package reconcile
 
 import (
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/function-chroma/function-chroma/internal/settings"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // AskSchema is the name of the question for the schema of the XR's kind.
@@ -79,13 +81,8 @@ func (f Found) Object() *unstructured.Unstructured {
 }
 
 // References of a composite to its composed resources. Crossplane writes them before the resources and the status.
-func References(xr *unstructured.Unstructured) (all []any) {
-	for _, path := range [][]string{{"spec", "crossplane", "resourceRefs"}, {"spec", "resourceRefs"}} {
-		field, _, _ := unstructured.NestedFieldNoCopy(xr.Object, path...)
-		references, _ := field.([]any)
-		all = append(all, references...)
-	}
-	return all
+func References(xr *unstructured.Unstructured) []any {
+	return slices.Concat(untyped.At[[]any](xr, "spec", "crossplane", "resourceRefs"), untyped.At[[]any](xr, "spec", "resourceRefs"))
 }
 
 // Answered says whether Crossplane has answered all of some questions.

@@ -30,9 +30,7 @@ const SchedulingTime = 5 * time.Minute
 // OnNodesOf lets another Pod run where the server can. Rules about other Pods are meant for the server: they could keep
 // this Pod from all nodes.
 func OnNodesOf(pod *applycorev1.PodSpecApplyConfiguration, server chroma.ChromaSpec) {
-	if len(server.NodeSelector) > 0 {
-		pod.WithNodeSelector(server.NodeSelector)
-	}
+	pod.WithNodeSelector(server.NodeSelector)
 	for _, toleration := range server.Tolerations {
 		pod.WithTolerations(reconcile.Convert[applycorev1.TolerationApplyConfiguration](toleration))
 	}

@@ -2,8 +2,6 @@ package chart
 
 import (
 	"cmp"
-	"crypto/sha256"
-	"encoding/hex"
 	"encoding/json"
 	"slices"
 	"strings"
@@ -14,6 +12,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/decider/distributed/profile"
+	"github.com/function-chroma/function-chroma/function/shared/protocol"
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
 	parts "github.com/function-chroma/function-chroma/function/shared/workload"
 )
@@ -80,7 +79,7 @@ func (v Version) workload(from template, text json.RawMessage, config string, va
 	object.UserHash = v.userHash(values, specified)
 	workload.WithAnnotations(map[string]string{v1alpha1.AnnotationUserHash: object.UserHash})
 	if object.Kind != KindJob {
-		object.Rendering = Fingerprint(template)
+		object.Rendering = protocol.Fingerprint(template)
 		workload.WithAnnotations(map[string]string{AnnotationRendering: object.Rendering})
 	}
 	object.Manifest = workload
@@ -144,7 +143,7 @@ func (v Version) userHash(values Values, specified *v1alpha1.Component) string {
 		copied.Replicas = nil // Scaling replaces no Pod.
 		specified = &copied
 	}
-	return Fingerprint(struct {
+	return protocol.Fingerprint(struct {
 		Commit, Namespace, Registry string
 		Postgres                    Postgres            `json:",omitzero"`
 		PostgresChecksum            string              `json:",omitempty"`
@@ -163,11 +162,4 @@ func (v Version) userHash(values Values, specified *v1alpha1.Component) string {
 		specified, values.AllowReset, values.Production, values.Proxy.secrets(),
 		values.HasGateway && !values.isProtected(), values.Restart, values.Identity,
 	})
-}
-
-// Fingerprint of plain data, which always encodes.
-func Fingerprint(data any) string {
-	raw, _ := json.Marshal(data) //nolint:errchkjson // Its arguments have only strings, numbers and booleans.
-	sum := sha256.Sum256(raw)
-	return hex.EncodeToString(sum[:16])
 }

@@ -24,10 +24,7 @@ import (
 
 // checkBucket lists it, as the sysdb does when it starts. The check writes nothing.
 func (c *Checker) checkBucket(ctx context.Context, through dialer, target distributed.BucketTarget) answer {
-	store := target.Endpoint
-	if store == "" {
-		store = "AWS in " + target.Region
-	}
+	store := cmp.Or(target.Endpoint, "AWS in "+target.Region)
 	listed, err := c.listBucket(ctx, through, target)
 	found := bucketFinding(ctx, through, target, listed, err)
 	return answer{

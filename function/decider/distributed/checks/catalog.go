@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"github.com/aws/aws-sdk-go-v2/service/s3"
-	"github.com/aws/aws-sdk-go-v2/service/s3/types"
 	"github.com/jackc/pgx/v5/pgconn"
 	"golang.org/x/sync/errgroup"
 
@@ -195,11 +194,8 @@ func forEach[T any](ctx context.Context, names []string, read func(context.Conte
 func (f filesIn) cursor(ctx context.Context, id string) (int64, error) {
 	key := "logs/" + id + "/cursor/compaction.json"
 	object, err := f.client.GetObject(ctx, &s3.GetObjectInput{Bucket: &f.bucket, Key: &key})
-	if _, missing := errors.AsType[*types.NoSuchKey](err); missing {
-		return 0, nil
-	}
 	if err != nil {
-		return 0, fmt.Errorf("cannot read a cursor: %w", err)
+		return 0, unlessMissing(err)
 	}
 	defer object.Body.Close()
 	var cursor struct {

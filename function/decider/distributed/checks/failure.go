@@ -44,23 +44,16 @@ func isTimeout(err error) bool {
 
 // tlsFailure repeats nothing of the certificate.
 func tlsFailure(err error) finding.Finding {
-	var (
-		authority    x509.UnknownAuthorityError
-		hostname     x509.HostnameError
-		invalid      x509.CertificateInvalidError
-		verification *tls.CertificateVerificationError
-		header       tls.RecordHeaderError
-		alert        tls.AlertError
-	)
 	switch {
-	case errors.As(err, &authority):
+	case errors.As(err, new(x509.UnknownAuthorityError)):
 		return failed(finding.TLSFailed, "The function does not trust the authority that signed its certificate. "+
 			"For a private one, set caSecret to a Secret with its ca.crt.")
-	case errors.As(err, &hostname):
+	case errors.As(err, new(x509.HostnameError)):
 		return failed(finding.TLSFailed, "Its certificate is for another name.")
-	case errors.As(err, &invalid):
+	case errors.As(err, new(x509.CertificateInvalidError)):
 		return failed(finding.TLSFailed, "Its certificate is not valid. It may have expired.")
-	case errors.As(err, &verification), errors.As(err, &header), errors.As(err, &alert), errors.Is(err, http.ErrSchemeMismatch):
+	case errors.As(err, new(*tls.CertificateVerificationError)), errors.As(err, new(tls.RecordHeaderError)), errors.As(err, new(tls.AlertError)),
+		errors.Is(err, http.ErrSchemeMismatch):
 		return failed(finding.TLSFailed, "")
 	}
 	return finding.Finding{}

@@ -1,8 +1,6 @@
 package objects
 
 import (
-	"slices"
-
 	corev1 "k8s.io/api/core/v1"
 	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
 
@@ -41,25 +39,17 @@ func WithBackup(
 func WithSteps(pod *applycorev1.PodApplyConfiguration) *applycorev1.PodApplyConfiguration {
 	for i := range pod.Spec.Containers {
 		if container := &pod.Spec.Containers[i]; *container.Name == Watch {
-			watch, _ := arguments.Parse[arguments.Watch](container.Args) // This package wrote them.
-			watch.Continuous = true
-			container.Args = arguments.Write(&watch)
 			uid := applycorev1.ObjectFieldSelector().WithAPIVersion("v1").WithFieldPath("metadata.uid")
 			container.WithEnv(
 				applycorev1.EnvVar().WithName(report.VariablePodUID).WithValueFrom(applycorev1.EnvVarSource().WithFieldRef(uid)),
 			)
 		}
 	}
-	return pod
+	return withWatch(pod, func(watch *arguments.Watch) { watch.Continuous = true })
 }
 
 // ServesSteps says whether a Pod was created WithSteps.
 func ServesSteps(pod *corev1.Pod) bool {
-	return slices.ContainsFunc(pod.Spec.Containers, func(container corev1.Container) bool {
-		if container.Name != Watch {
-			return false
-		}
-		watch, _ := arguments.Parse[arguments.Watch](container.Args) // This package wrote them.
-		return watch.Continuous
-	})
+	watch, _ := arguments.Parse[arguments.Watch](containerOf(pod, Watch).Args) // This package wrote them.
+	return watch.Continuous
 }

@@ -54,9 +54,7 @@ func Pod(
 			// Without a writable /tmp the server starts, but fails when it indexes about a thousand records.
 			applycorev1.Volume().WithName(workload.VolumeTmp).WithEmptyDir(applycorev1.EmptyDirVolumeSource()),
 		)
-	if len(of.Spec.NodeSelector) > 0 {
-		spec.WithNodeSelector(of.Spec.NodeSelector)
-	}
+	spec.WithNodeSelector(of.Spec.NodeSelector)
 	for _, toleration := range of.Spec.Tolerations {
 		spec.WithTolerations(reconcile.Convert[applycorev1.TolerationApplyConfiguration](toleration))
 	}

@@ -2,12 +2,12 @@ package objects
 
 import (
 	"math"
-	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
 
+	"github.com/function-chroma/function-chroma/function/shared/protocol"
 	"github.com/function-chroma/function-chroma/function/shared/workload"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 )
@@ -55,8 +55,5 @@ func HasProxy(pod *corev1.Pod) bool {
 
 // containerOf returns an empty container if the Pod has none with this name.
 func containerOf(pod *corev1.Pod, name string) corev1.Container {
-	if i := slices.IndexFunc(pod.Spec.Containers, func(c corev1.Container) bool { return c.Name == name }); i >= 0 {
-		return pod.Spec.Containers[i]
-	}
-	return corev1.Container{}
+	return protocol.Container(pod.Spec, name)
 }

@@ -1,6 +1,7 @@
 package objects
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -20,12 +21,8 @@ func Service(
 	kind := corev1.ServiceTypeClusterIP
 	service := applycorev1.Service(chroma.ServiceName(name), namespace).WithLabels(workload.Labels(name))
 	if spec != nil {
-		if spec.Type != "" {
-			kind = spec.Type
-		}
-		if len(spec.Annotations) > 0 {
-			service.WithAnnotations(spec.Annotations)
-		}
+		kind = cmp.Or(spec.Type, kind)
+		service.WithAnnotations(spec.Annotations)
 	}
 	service.WithSpec(applycorev1.ServiceSpec().
 		WithType(kind).

@@ -18,7 +18,7 @@ func FirstFailing(pods []corev1.Pod, agents values.Workload) (first *corev1.Pod)
 	for i := range pods {
 		pod := &pods[i]
 		ofJob := pod.Spec.RestartPolicy == corev1.RestartPolicyOnFailure || pod.Spec.RestartPolicy == corev1.RestartPolicyNever
-		if ofJob || pod.DeletionTimestamp != nil || pod.Status.Phase == corev1.PodFailed || isReady(pod) || symptom(pod).None() {
+		if ofJob || pod.DeletionTimestamp != nil || pod.Status.Phase == corev1.PodFailed || protocol.IsReady(pod) || symptom(pod).None() {
 			continue
 		}
 		if pod.Labels[values.LabelApp] == agents.Name {

@@ -54,7 +54,7 @@ func Count(pods []corev1.Pod, of values.Workload) Pods {
 	for i := range pods {
 		if pod := &pods[i]; pod.Labels[values.LabelApp] == of.Name && pod.DeletionTimestamp == nil {
 			all++
-			if isReady(pod) {
+			if protocol.IsReady(pod) {
 				out.Ready++
 			}
 		}
@@ -63,10 +63,6 @@ func Count(pods []corev1.Pod, of values.Workload) Pods {
 		out.Wanted = max(all, 1)
 	}
 	return out
-}
-
-func isReady(pod *corev1.Pod) bool {
-	return protocol.PodCondition(pod, corev1.PodReady).Status == corev1.ConditionTrue
 }
 
 // An Observation is what the function sees of one Vald.

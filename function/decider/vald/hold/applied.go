@@ -15,7 +15,7 @@ import (
 // Applied returns the values that an existing ValdRelease has after Crossplane has applied the wanted ones. Server-side apply keeps
 // the fields of other managers, like the Vald Operator.
 func Applied(existing *unstructured.Unstructured, wanted values.Values) values.Values {
-	if _, applied := previous.Manager(existing); !applied && existing.GetUID() != "" && metav1.GetControllerOfNoCopy(existing) == nil {
+	if !previous.IsComposed(existing) && existing.GetUID() != "" && metav1.GetControllerOfNoCopy(existing) == nil {
 		return release.Overlay(values.Of(existing.Object), wanted) // The first apply removes nothing.
 	}
 	return release.Overlay(remaining(existing, values.Of(existing.Object), wanted, []string{"spec"}), wanted)

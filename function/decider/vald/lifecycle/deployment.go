@@ -10,6 +10,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/decider/vald/values"
 	"github.com/function-chroma/function-chroma/function/shared/protocol"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // silence of the Vald Helm Operator after which it is probably not running. It reports within seconds.
@@ -48,9 +49,7 @@ func installed(object *unstructured.Unstructured) *unstructured.Unstructured {
 	if object == nil || object.GetKind() != protocol.ObjectKind {
 		return object
 	}
-	manifest, _, _ := unstructured.NestedFieldNoCopy(object.Object, "status", "atProvider", "manifest")
-	release, _ := manifest.(map[string]any)
-	return &unstructured.Unstructured{Object: release}
+	return &unstructured.Unstructured{Object: untyped.At[map[string]any](object, "status", "atProvider", "manifest")}
 }
 
 // deployment is the last phase: the Vald Helm Operator has deployed every ValdRelease.

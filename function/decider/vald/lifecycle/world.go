@@ -1,9 +1,6 @@
 package lifecycle
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
-	"encoding/json"
 	"maps"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -49,7 +46,7 @@ func read(request reconcile.Request) (world, error) {
 	spec, _ := request.XR.Object["spec"].(map[string]any)
 	users := maps.Clone(spec)
 	delete(users, "crossplane")
-	w.specHash = hash(users)
+	w.specHash = protocol.Fingerprint(users)
 	w.config, w.configError = config.Parse(request.Settings.Vald.Config, request.Settings.Vald.Environment)
 	for _, condition := range w.vor.Status.Conditions {
 		w.before[finding.ConditionType(condition.Type)] = condition
@@ -80,7 +77,7 @@ func (w world) input(wishes []wish, auxiliaries map[string]protocol.Object) prot
 	}
 	for _, wish := range wishes {
 		in.Names[wish.role] = w.Required[askName(wish.role)]
-		in.Content[wish.role] = hash(wish.manifest)
+		in.Content[wish.role] = protocol.Fingerprint(wish.manifest)
 	}
 	for role, object := range auxiliaries {
 		in.Names[role] = w.Required[askName(role)]
@@ -103,13 +100,6 @@ func (w world) managedGeneration() int64 {
 		return w.vor.Status.ManagedGeneration
 	}
 	return w.vor.GetGeneration()
-}
-
-// hash of a JSON value.
-func hash(value map[string]any) string {
-	encoded, _ := json.Marshal(value) //nolint:errchkjson // Decoded JSON can be encoded. The keys are sorted.
-	sum := sha256.Sum256(encoded)
-	return hex.EncodeToString(sum[:16])
 }
 
 // exists says whether an object is there to stay. An Object has to have written its manifest.
