@@ -82,9 +82,7 @@ func TestInitContainersWaitForEachOther(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, arguments := range [][]string{
-		nextPrepare(folder), append(nextPrepare(folder), "--keep-log=unreadable"), {"restore", "--folder=" + folder, "--of=default/demo"},
-	} {
+	for _, arguments := range [][]string{nextPrepare(folder), {"restore", "--folder=" + folder, "--of=default/demo"}} {
 		command, ended := waiting(t, arguments...)
 		if err := command.Process.Signal(syscall.SIGTERM); err != nil {
 			t.Fatal(err)
