@@ -20,24 +20,30 @@ func MessageForDrop(volume string) string {
 		"First delete the records by their IDs in small batches, or enlarge the volume. Then repeat this request."
 }
 
-// ReadPart estimates the part of the tables that a Drop deletes, from 0 to 1. A record with a document weighs more
-// than one without.
-func ReadPart(ctx context.Context, db sqlite.Reader, drop Drop) (part float64, err error) {
-	err = db.Each(ctx, func(row sqlite.Scanner) error { return row.Scan(&part) }, fmt.Sprintf(`WITH
+// A Weight is the most space that some records can take in the tables, in bytes.
+type Weight struct{ Dropped, All float64 }
+
+// ReadWeight estimates it for the records of a Drop, and for all records, from a sample of each collection.
+func ReadWeight(ctx context.Context, db sqlite.Reader, drop Drop) (w Weight, err error) {
+	err = db.Each(ctx, func(row sqlite.Scanner) error { return row.Scan(&w.Dropped, &w.All) }, fmt.Sprintf(`WITH
 		living AS (SELECT s.id, d.tenant_id = ?1 AND d.name = ?2 AND ?3 IN ('', c.name) AS dropped
 			FROM segments s JOIN collections c ON c.id = s.collection JOIN databases d ON d.id = c.database_id
 			WHERE s.scope = 'METADATA'),
 		weighed AS MATERIALIZED (SELECT dropped, (SELECT count(*) FROM embeddings WHERE segment_id = living.id) * (
-			SELECT avg(%[1]d + (SELECT total(%[1]d + %[2]d * (%[3]s + %[4]s)) FROM embedding_metadata WHERE id = sample.id))
+			SELECT avg(%[6]d + (SELECT total(%[1]d + %[2]d * (%[3]s + %[4]s)) FROM embedding_metadata WHERE id = sample.id))
 			FROM (SELECT id FROM embeddings WHERE segment_id = living.id LIMIT %[5]d) sample) AS weight FROM living)
-		SELECT total(weight * dropped) / max(1, total(weight)) FROM weighed`,
-		perRow, perRowByte, bytesOf("key"), bytesOf("string_value"), sampledRows),
+		SELECT total(weight * dropped), total(weight) FROM weighed`,
+		perRow, perRowByte, bytesOf("key"), bytesOf("string_value"), sampledRows, perEntry/copies),
 		drop.Tenant, drop.Database, drop.Collection)
-	return part, err
+	return w, err
 }
 
-// FitsDrop says whether the WAL has room for deleting a part of the tables. The server reuses the WAL that it has.
-func (t Tables) FitsDrop(part float64, disk filesystem.Space, wal int64) bool {
-	// The server leaves the rows of lists behind.
-	return min(1, dropGrowth*part)*float64(max(0, t.Size-t.Lists.Size)) <= unclaimed(disk)+float64(wal)
+// WALOfDrop estimates what the deletion of some records writes into the WAL. The tables also have the remains of
+// deleted collections, so the records count with at most their own weight. The server leaves the rows of lists behind.
+func (t Tables) WALOfDrop(w Weight) float64 {
+	tables := float64(max(0, t.Size-t.Lists.Size))
+	return min(tables, dropGrowth*min(w.Dropped, tables*w.Dropped/max(1, w.All)))
 }
+
+// SpaceForWAL is the most that one transaction can write. The server reuses the WAL that it has.
+func SpaceForWAL(disk filesystem.Space, wal int64) float64 { return unclaimed(disk) + float64(wal) }

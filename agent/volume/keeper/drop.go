@@ -27,16 +27,16 @@ func (g *Gauge) fits(ctx context.Context, drop brake.Drop) (_ bool, err error) {
 		return false, err
 	}
 	defer func() { err = errors.Join(err, db.Close()) }()
-	var file brake.Tables
-	sizeErr := db.Each(ctx, func(row sqlite.Scanner) error { return row.Scan(&file.Size) },
+	var size float64
+	sizeErr := db.Each(ctx, func(row sqlite.Scanner) error { return row.Scan(&size) },
 		`SELECT page_count * page_size FROM pragma_page_count, pragma_page_size`)
 	disk, err := sqlite.Space(ctx, db)
-	wal := sqlite.StatWAL(g.Folder).Size
+	space := brake.SpaceForWAL(disk, sqlite.StatWAL(g.Folder).Size)
 	// Most volumes have room for their whole database, so nothing needs counting.
-	if err := errors.Join(sizeErr, err); err != nil || file.FitsDrop(1, disk, wal) {
+	if err := errors.Join(sizeErr, err); err != nil || size <= space {
 		return true, err
 	}
 	tables, tablesErr := brake.ReadTables(ctx, db)
-	part, err := brake.ReadPart(ctx, db, drop)
-	return tables.FitsDrop(part, disk, wal), errors.Join(tablesErr, err)
+	weight, err := brake.ReadWeight(ctx, db, drop)
+	return tables.WALOfDrop(weight) <= space, errors.Join(tablesErr, err)
 }
