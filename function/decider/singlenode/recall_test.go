@@ -12,16 +12,18 @@ import (
 )
 
 func TestLostReportIsRecalled(t *testing.T) {
-	intact := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: `{"state":"Intact"}`}}
+	intact := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: `{"state":"Intact","receipt":"this"}`}}
 	for name, tc := range map[string]struct {
 		report     corev1.ContainerStatus
 		remembered types.UID
+		receipt    string
 		want       chroma.VolumeState
 	}{
-		"MessageIsLost": {corev1.ContainerStatus{RestartCount: 1}, "pod", chroma.VolumeServerStalled},
-		"NewMessage":    {corev1.ContainerStatus{RestartCount: 2, LastTerminationState: intact}, "pod", chroma.VolumeIntact},
-		"NeverReported": {corev1.ContainerStatus{}, "pod", chroma.VolumeIntact},
-		"OtherPod":      {corev1.ContainerStatus{RestartCount: 1}, "earlier", chroma.VolumeIntact},
+		"MessageIsLost": {corev1.ContainerStatus{RestartCount: 1}, "pod", "this", chroma.VolumeServerStalled},
+		"NewMessage":    {corev1.ContainerStatus{RestartCount: 2, LastTerminationState: intact}, "pod", "this", chroma.VolumeIntact},
+		"NeverReported": {corev1.ContainerStatus{}, "pod", "this", chroma.VolumeIntact},
+		"OtherPod":      {corev1.ContainerStatus{RestartCount: 1}, "earlier", "this", chroma.VolumeIntact},
+		"Rebooted":      {corev1.ContainerStatus{RestartCount: 1}, "pod", "earlier", chroma.VolumeIntact},
 	} {
 		t.Run(name, func(t *testing.T) {
 			tc.report.Name = objects.Report
@@ -31,7 +33,7 @@ func TestLostReportIsRecalled(t *testing.T) {
 			}}}
 			pod.readReports()
 			pod.recallLostReport(memory{
-				pod: rememberedPod{uid: tc.remembered}, volume: &chroma.VolumeStatus{State: chroma.VolumeServerStalled},
+				pod: rememberedPod{uid: tc.remembered}, volume: &chroma.VolumeStatus{State: chroma.VolumeServerStalled, Receipt: tc.receipt},
 			})
 			if diff := cmp.Diff(tc.want, pod.report.State); diff != "" {
 				t.Errorf("-want, +got:\n%s", diff)

@@ -110,8 +110,10 @@ func (p *serverPod) readReports() {
 func (p *serverPod) recallLostReport(remembered memory) {
 	status := protocol.ContainerStatus(*p.Pod, objects.Report)
 	isLost := status.RestartCount > 0 && protocol.Terminated(status) == nil
-	if isLost && remembered.pod.uid == p.UID && remembered.volume != nil {
-		p.report = remembered.volume.DeepCopy()
+	// After a reboot, the same Pod has a new report of its start, with another receipt.
+	last := remembered.volume
+	if isLost && last != nil && p.prepared != nil && last.Receipt != "" && last.Receipt == p.prepared.Receipt && remembered.pod.uid == p.UID {
+		p.report = last.DeepCopy()
 	}
 }
 
