@@ -117,6 +117,13 @@ func TestAgentGetsWhatNamespaceAffords(t *testing.T) {
 			reason: "The proxy keeps its limits.", spec: withAccess, want: full[:1],
 			rules: policy(func(name, _ string) bool { return name == objects.Report }),
 		},
+		"AccessPolicyAfterQuota": {
+			reason: "Other refusals have used up the first tries.", spec: withAccess, want: []string{needed},
+			rules: func(w *world) {
+				refusals(5, "exceeded quota: small")(w)
+				policy(func(name, cpu string) bool { return name == objects.Report || name == objects.Watch && cpu != "100m" })(w)
+			},
+		},
 		"OneRefusal": {reason: "It can be temporary.", spec: plain, want: full, rules: refusals(1, "denied request")},
 		"WebhookIsDown": {
 			reason: "No size would help.", spec: plain, want: full,

@@ -13,31 +13,44 @@ import (
 // The agent works better with more than it needs: higher limits for the proxy and for backups, and a container that
 // reports. A Pod gets these only if its namespace affords them, so that they never cost a Pod its agent.
 
-// A policy that the function cannot read can refuse a higher limit, or a third container. But a refusal can also be
-// temporary, and a Pod keeps its size for life. So the best size gets two tries.
+// A try is the size of the agent in one attempt to create the Pod.
+type try int
+
 const (
-	// refusalsBeforeSmallest size with the container report, and refusalsBeforeNoReport.
-	refusalsBeforeSmallest int32 = 2
-	refusalsBeforeNoReport int32 = 3
+	tryBest try = iota
+	// trySmallest is the smallest size that has the container report.
+	trySmallest
+	tryBestWithoutReport
+	// tryNeeded has only what the agent cannot do without.
+	tryNeeded
 )
 
-// sized returns the agent for the next try after some refusals. If no size fits beside the Pods of the backups, the
-// agent stays as it is needed.
-func (a assessment) sized(next versioning.Candidate, needed agentPlan, refusals int32) agentPlan {
-	best, smallest := a.affordedSizes(next, needed)
-	switch {
-	case refusals < refusalsBeforeSmallest:
-		return best
-	case refusals < refusalsBeforeNoReport:
-		return smallest
-	case a.chroma.Spec.Access != nil: // This try repeats until the refusals end, also if they have another cause.
-		best.report = nil
-		return best
+// tries returns the sizes in their order. A policy that the function cannot read can refuse a higher limit, or a third
+// container. But a refusal can also be temporary, and a Pod keeps its size for life. So the best size gets two tries.
+func (w world) tries() []try {
+	if w.chroma.Spec.Access != nil {
+		return []try{tryBest, tryBest, trySmallest, tryBestWithoutReport, tryNeeded}
 	}
-	return needed
+	return []try{tryBest, tryBest, trySmallest, tryNeeded}
 }
 
-// affordedSizes returns the best and the smallest size of the agent that the namespace affords.
+// sized returns the agent for the next try after some refusals. A Pod that needs its agent begins again after the last try.
+func (a assessment) sized(next versioning.Candidate, needed agentPlan, refusals int32) agentPlan {
+	best, smallest := a.affordedSizes(next, needed)
+	switch tries := a.tries(); tries[int(refusals)%len(tries)] {
+	case trySmallest:
+		return smallest
+	case tryBestWithoutReport:
+		best.report = nil
+	case tryNeeded:
+		return needed
+	case tryBest:
+	}
+	return best
+}
+
+// affordedSizes returns the best and the smallest size of the agent that the namespace affords. If no size fits beside
+// the Pods of the backups, the agent stays as it is needed.
 func (a assessment) affordedSizes(next versioning.Candidate, needed agentPlan) (best, smallest agentPlan) {
 	templateOf := func(agent agentPlan) corev1.PodTemplateSpec { return a.podTemplate(podPlan{next: &next, agent: agent}) }
 	awaited := a.podsOfBackups(templateOf(needed))
@@ -80,7 +93,7 @@ func (w world) refusalsOfLargerAgent() int32 {
 	if agent := w.settings.Agent; agent.Disabled || agent.Unavailable() {
 		return 0
 	}
-	return refusalsBeforeNoReport
+	return int32(len(w.tries()) - 1) //nolint:gosec // There are only a few.
 }
 
 // unpredictedRefusals counts the refusals of the Pod that the size of the agent can have caused. Those of a quota do
