@@ -58,7 +58,7 @@ func TestMeasureBackup(t *testing.T) {
 	s.compareWithRestic()
 
 	began := time.Now()
-	s.chromaCommand(0, "restore", "latest", "--of=demo", "--as=copy")
+	s.chromaCommand(0, "restore", "latest", "--of=demo", "--name=copy")
 	s.wait("first search", 30*time.Minute, func() (string, bool) {
 		time.Sleep(time.Second) // The restore needs the CPUs.
 		found, err := s.server("copy").Query(t.Context(), collection, client.Query{Embeddings: [][]float32{bulk.Vector(0)}, Results: 1})

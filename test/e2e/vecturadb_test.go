@@ -57,7 +57,7 @@ func TestProductChange(t *testing.T) {
 	s.waitCondition("demo", "DataIntact", "True", "IndexRebuilt")
 	s.finds("demo", 1500)
 	s.chromaCommand(0, "backup", "create", "demo", "--wait")
-	s.chromaCommand(0, "restore", "latest", "--of=demo", "--as=copy")
+	s.chromaCommand(0, "restore", "latest", "--of=demo", "--name=copy")
 	s.waitVecturaDB("copy")
 	s.finds("copy", 1500)
 	s.findsSparse("copy")
