@@ -32,7 +32,7 @@ func (c command) hasImageOfServer() bool {
 
 // withOperands is a runner that also has arguments which are no flags.
 type withOperands interface {
-	// Operands names them for the help.
+	// Operands returns their names for the usage line.
 	Operands() string
 	SetOperands(given []string) error
 }

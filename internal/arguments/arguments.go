@@ -6,7 +6,7 @@
 //
 // The function compares the arguments with those of running Pods. So never change how a flag is written, or the order of the fields.
 // The commands backup, continuous, announce and snapshots run with the image of the server's Pod, which an upgrade of the function does not
-// replace. So they must work without a flag that you add.
+// replace. So the first three must work without a flag that you add, and snapshots can get no new flag.
 package arguments
 
 import (
@@ -177,5 +177,5 @@ const (
 
 func (*Snapshots) name() string { return CommandSnapshots }
 
-// CodeOfParser is the exit code of an agent that cannot read its arguments, because its image has another version than their author.
+// CodeOfParser is the exit code of an agent that cannot read its arguments, because its image has another version than the function or the plugin.
 const CodeOfParser = 80

@@ -162,7 +162,7 @@ func (r Restore) restoreAt(
 	return result.Message(), nil
 }
 
-// choice of a snapshot. The ID begins with the UID of the Chroma, whose own backups come first, as they do for the plugin.
+// choice of a snapshot. The ID of the restore begins with the UID of the Chroma, whose own backups come first, as they do for the plugin.
 func (r Restore) choice(snapshot string) catalog.Choice {
 	choice := choiceOf(r.Of, snapshot, r.Before)
 	choice.Owner, _, _ = strings.Cut(r.ID, "/")

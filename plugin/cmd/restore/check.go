@@ -129,7 +129,8 @@ func (o *options) readChosen(ctx context.Context, v *live.View, request chroma.R
 		return fmt.Errorf("the volume was not replaced: %w", err)
 	}
 	if ptr.Deref(withID(all, request.Snapshot), chroma.BackupStatus{}).ProvenAt == nil {
-		return fmt.Errorf("the volume was not replaced, because the Job has not confirmed that the backup %.8s is whole", request.Snapshot)
+		return fmt.Errorf("the volume was not replaced, because the Job has not confirmed that the backup %.8s is whole. "+
+			"Its agent may be too old. Run the command as a user who may read FunctionRevisions, so that the Job gets the agent of the function", request.Snapshot)
 	}
 	o.chosen.isRead = true
 	return nil

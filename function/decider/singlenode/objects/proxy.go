@@ -53,6 +53,11 @@ func HasProxy(pod *corev1.Pod) bool {
 	return watch.Server != ""
 }
 
+// ReportsOnlyAtStart says whether a Pod has the proxy, but no container that reports a changed status of the volume.
+func ReportsOnlyAtStart(pod *corev1.Pod) bool {
+	return HasProxy(pod) && containerOf(pod, Report).Name == ""
+}
+
 // containerOf returns an empty container if the Pod has none with this name.
 func containerOf(pod *corev1.Pod, name string) corev1.Container {
 	return protocol.Container(pod.Spec, name)

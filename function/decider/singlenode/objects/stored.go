@@ -16,11 +16,6 @@ func HasUnguardedAgent(pod *corev1.Pod) bool {
 	return AgentOf(pod) != nil && containerOf(pod, Watch).StartupProbe == nil
 }
 
-// ReportsOnlyAtStart says whether a Pod has the proxy, but no container that reports a changed status of the volume.
-func ReportsOnlyAtStart(pod *corev1.Pod) bool {
-	return HasProxy(pod) && containerOf(pod, Report).Name == ""
-}
-
 // LacksLastStep says whether a Pod serves steps, but stops without a last one.
 func LacksLastStep(pod *corev1.Pod) bool {
 	return ServesSteps(pod) && !slices.ContainsFunc(pod.Spec.Containers, func(container corev1.Container) bool {
