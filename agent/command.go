@@ -83,7 +83,7 @@ func (c command) parse(given []string, out, errOut io.Writer) error {
 		flags.ParseErrorsAllowlist.UnknownFlagsHandling = pflag.PassUnknownFlagToArgs
 	}
 	if err := flags.Parse(given); err != nil {
-		return err
+		return err //nolint:wrapcheck // It names the flag.
 	}
 	if hasOperands {
 		return errors.Join(operands.SetOperands(flags.Args()), arguments.Check(flags))

@@ -66,7 +66,7 @@ func TestAgentGetsWhatNamespaceAffords(t *testing.T) {
 					return nil
 				}
 				count--
-				return store.NewForbidden(request.Key, message)
+				return store.NewForbidden(request.Key, "%s", message)
 			})
 		}
 	}

@@ -86,8 +86,7 @@ func (a assessment) planAgent(next versioning.Candidate) (agentPlan, chroma.Retr
 	default:
 		without = a.refusesAgent(next, agent)
 	}
-	switch {
-	case without != "":
+	if without != "" {
 		return agentPlan{}, a.agentFailed(agent.Image, without)
 	}
 	return a.sized(next, agent, refusals), chroma.Retry{}
