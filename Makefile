@@ -23,7 +23,7 @@ export VERSITYGW := $(BIN)/versitygw
 # VERSION and REGISTRY of the packages.
 VERSION ?= v0.1.0
 REGISTRY ?= ghcr.io/function-chroma
-# CROSSPLANE of the cluster tests: 2.3 with provider-kubernetes 1.3, or 2.4 with provider-kubernetes 1.4.
+# CROSSPLANE of the cluster tests: 2.3 with provider-kubernetes 1.3, or 2.5 with provider-kubernetes 1.4.
 export CROSSPLANE := 2.3
 # The ends of the ranges in docs/start/install.md, as versions of conda-forge. Only the newest Kubernetes is built from source.
 OLDEST := KUBERNETES=1.30.3 HELM_VERSION=3.18.5

@@ -29,7 +29,7 @@ jobs:
         - plugin-apiserver STACK=newest
         # All cluster tests: both ends of Crossplane, provider-kubernetes, Kubernetes and Helm.
         - e2e STACK=oldest CROSSPLANE=2.3
-        - e2e STACK=newest CROSSPLANE=2.4
+        - e2e STACK=newest CROSSPLANE=2.5
         # Chroma's official image.
         - e2e E2E_CHROMA_IMAGES=docker.io/chromadb/chroma
         - trial FROM=1.4.1 TO=1.5.9 RUNTIME=docker

@@ -112,7 +112,7 @@ func TestUpWithDocker(t *testing.T) {
 		},
 		"ChartHasATestedVersion": {
 			//nolint:dupword // The release and its chart have the same name.
-			all(`crossplane/crossplane/v2 v(\S+)`, read(t, root(t), "test/support/tools/crossplane-2.4/go.mod")),
+			all(`crossplane/crossplane/v2 v(\S+)`, read(t, root(t), "test/support/tools/crossplane-2.5/go.mod")),
 			all(`helm .* crossplane crossplane .*--version (\S+)`, calls),
 		},
 		"OnlyNeededToolsAreBuilt": {[]string{"helm", "crossplane"}, all(`go build .* -o \S+/\.([a-z-]+)\.`, calls)},

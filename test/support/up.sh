@@ -76,7 +76,7 @@ END
 
   say 'installing Crossplane'
   test/support/tools/build.sh "$BIN" helm crossplane
-  "$BIN/helm" upgrade --install crossplane crossplane --repo https://charts.crossplane.io/stable --version 2.4.3 --kube-context "kind-$name" \
+  "$BIN/helm" upgrade --install crossplane crossplane --repo https://charts.crossplane.io/stable --version 2.5.0 --kube-context "kind-$name" \
     --namespace crossplane-system --create-namespace --wait --set 'args={--circuit-breaker-burst=500}' >/dev/null
 
   say 'building and installing the packages'

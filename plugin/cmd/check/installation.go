@@ -26,7 +26,7 @@ const (
 	installCommand = "kubectl chroma install --registry REGISTRY --version VERSION --apply"
 	// oldestCrossplane is that of package/crossplane.yaml.
 	oldestCrossplane = "2.3"
-	crossplaneChart  = "crossplane --repo https://charts.crossplane.io/stable --version 2.4.3"
+	crossplaneChart  = "crossplane --repo https://charts.crossplane.io/stable --version 2.5.0"
 )
 
 // installation checks whether users can create a Chroma. Unless a flag has named the namespace of Crossplane, its Deployment does.

@@ -17,8 +17,8 @@ export CGO_ENABLED=0
 # The oldest Crossplane runs with the oldest provider, and the newest with the newest.
 case ${CROSSPLANE:-2.3} in
   2.3) core=$here provider=$here/provider-kubernetes ;;
-  2.4) core=$here/crossplane-2.4 provider=$here/provider-kubernetes-1.4 ;;
-  *) say "CROSSPLANE is $CROSSPLANE: set it to 2.3 or 2.4"; exit 2 ;;
+  2.5) core=$here/crossplane-2.5 provider=$here/provider-kubernetes-1.4 ;;
+  *) say "CROSSPLANE is $CROSSPLANE: set it to 2.3 or 2.5"; exit 2 ;;
 esac
 
 # A version of Kubernetes with a module of its own is always built, because conda-forge lacks it.
