@@ -111,8 +111,8 @@ func TestUpWithDocker(t *testing.T) {
 			all(`\[plugins."io.containerd.grpc.v1.cri".registry\]\s+config_path = "(.*)"`, strings.Join(config.ContainerdConfigPatches, "\n")),
 		},
 		"ChartHasATestedVersion": {
-			//nolint:dupword // The release and its chart have the same name.
 			all(`crossplane/crossplane/v2 v(\S+)`, read(t, root(t), "test/support/tools/crossplane-2.5/go.mod")),
+			//nolint:dupword // The release and its chart have the same name.
 			all(`helm .* crossplane crossplane .*--version (\S+)`, calls),
 		},
 		"OnlyNeededToolsAreBuilt": {[]string{"helm", "crossplane"}, all(`go build .* -o \S+/\.([a-z-]+)\.`, calls)},
