@@ -17,6 +17,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/settings"
 	"github.com/function-chroma/function-chroma/internal/simulator"
+	"github.com/function-chroma/function-chroma/test/support/crossplane"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/requests"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -77,7 +78,11 @@ func newDefaults(t *testing.T) *defaults {
 	t.Helper()
 	c := &defaults{t: t}
 	var err error
-	if c.Cluster, err = simulator.New(simulator.Config{Composites: []simulator.Composite{{Kind: chroma.GroupVersionKind(), Function: c}}}); err != nil {
+	config := simulator.Config{
+		Crossplane: crossplane.New(crossplane.Line23),
+		Composites: []simulator.Composite{{Kind: chroma.GroupVersionKind(), Function: c}},
+	}
+	if c.Cluster, err = simulator.New(config); err != nil {
 		t.Fatal(err)
 	}
 	return c

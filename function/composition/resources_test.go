@@ -10,6 +10,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/simulator"
+	"github.com/function-chroma/function-chroma/test/support/crossplane"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/requests"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -30,7 +31,7 @@ func TestRequestAboveLimitChangesNothing(t *testing.T) {
 			if field != "spec.resources" {
 				skip.Below(t, level.Merge)
 			}
-			c, err := simulator.New(simulator.Config{Composites: []simulator.Composite{{
+			c, err := simulator.New(simulator.Config{Crossplane: crossplane.New(crossplane.Line23), Composites: []simulator.Composite{{
 				Kind: chroma.GroupVersionKind(), Function: requests.NewFunction(t, requests.Start),
 				Input: requests.Struct(t, map[string]any{"agent": map[string]any{"image": "example.org/agent:v1.0.0"}}),
 			}}})

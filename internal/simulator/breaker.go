@@ -30,21 +30,21 @@ type breaker struct {
 
 // breakerAllows says whether a watch event may start a reconciliation. controller-runtime maps the old and the new object, so an
 // update counts twice. Objects that are being deleted do not count.
-func (c *Cluster) breakerAllows(composite store.Key, change store.Change) bool {
+func (c *Cluster) breakerAllows(composite, source store.Key, versions ...*unstructured.Unstructured) bool {
 	b, found := c.breakers[composite]
 	if !found {
 		b = &breaker{tokens: rate.NewLimiter(1, breakerTokens)}
 		c.breakers[composite] = b
 	}
 	allowed := false
-	for _, object := range []*unstructured.Unstructured{change.Before, change.After} {
+	for _, object := range versions {
 		switch {
 		case object == nil:
 		case deleting(object):
 			allowed = true
 		default:
 			c.Faults.Counted(composite)
-			allowed = b.record(c.Now(), change.Key) || allowed
+			allowed = b.record(c.Now(), source) || allowed
 		}
 	}
 	return allowed

@@ -3,7 +3,6 @@ package simulator
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"math/rand/v2"
 	"time"
 
@@ -35,7 +34,7 @@ type Composite struct {
 type Config struct {
 	Composites []Composite
 	Seed       uint64
-	// Crossplane that reconciles them. Default: Crossplane23.
+	// Crossplane that reconciles them. Default: 2.3, without answers to the requirements of a function.
 	Crossplane Line
 	// Start of the simulated time. Default: 2026-01-01 UTC.
 	Start time.Time
@@ -77,14 +76,11 @@ type Cluster struct {
 	failures map[Task]int
 	kubelet  *kubelet
 	pods     map[store.Key]typedPod
-	tracked  map[store.Key]dependencies
 
 	narrower observe.Narrower
 	narrowed map[store.Key]narrowed
 
-	current *Reconciliation
-	// asked has the calls of the last reconciliation of each composite resource.
-	asked          map[store.Key][]Call
+	current        *Reconciliation
 	lastChange     time.Time
 	lastReconciled map[store.Key]time.Time
 }
@@ -98,7 +94,7 @@ type controller struct {
 // New cluster with its Nodes, a Namespace, ProviderConfigs "default", and a StorageClass whose volumes can grow.
 func New(config Config) (*Cluster, error) {
 	config.Start = cmp.Or(config.Start, time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC))
-	config.Crossplane = cmp.Or(config.Crossplane, Crossplane23)
+	config.Crossplane = cmp.Or[Line](config.Crossplane, oneCall{})
 	if len(config.Nodes) == 0 {
 		config.Nodes = []string{"node-1"}
 	}
@@ -113,10 +109,10 @@ func New(config Config) (*Cluster, error) {
 	}
 	random := rand.New(rand.NewPCG(config.Seed, 0))
 	c := &Cluster{
-		config: config, random: random, queue: newQueue(config.Start), volumes: map[string]*Volume{},
+		config: config, random: random, queue: &queue{now: config.Start.UTC(), tasks: map[Task]due{}}, volumes: map[string]*Volume{},
 		breakers: map[store.Key]*breaker{}, failures: map[Task]int{}, pods: map[store.Key]typedPod{},
-		lastReconciled: map[store.Key]time.Time{}, asked: map[store.Key][]Call{}, tracked: map[store.Key]dependencies{},
-		narrower: observe.NewNarrower(), narrowed: map[store.Key]narrowed{},
+		lastReconciled: map[store.Key]time.Time{},
+		narrower:       observe.NewNarrower(), narrowed: map[store.Key]narrowed{},
 	}
 	var composites, claims []schema.GroupVersionKind
 	for _, composite := range config.Composites {
@@ -140,15 +136,11 @@ func New(config Config) (*Cluster, error) {
 	if config.Quick {
 		managed = readByFunction
 	}
-	var err error
-	c.store, err = store.New(store.Config{
+	c.store = store.New(store.Config{
 		Now: c.Now, Changed: c.changed, Admission: c.admit, Requested: func(actor string) func() { return c.Faults.Requested(actor) },
 		Managed: managed,
 	})
-	if err != nil {
-		return nil, fmt.Errorf("cannot make the store: %w", err)
-	}
-	c.Faults = noFaults{c.store}
+	c.Faults = noFaults{c}
 	return c, c.furnish()
 }
 

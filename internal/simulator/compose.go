@@ -45,7 +45,7 @@ func (r *reconciliation) compose(observed composed, response *fnv1.RunFunctionRe
 	if err := r.applyStatus(response.GetDesired().GetComposite().GetResource()); err != nil {
 		return fmt.Errorf("cannot apply composite resource status: %w", err)
 	}
-	r.track(all, response.GetRequirements())
+	r.cluster.config.Crossplane.Track(r.key, r.kind.references(r.object), response.GetRequirements())
 	r.report(response, all, unsynced)
 	if untyped.Same(r.observed.Object["status"], r.object.Object["status"]) {
 		return nil
@@ -88,7 +88,7 @@ func (r *reconciliation) deleteUndesired(observed composed, all []desired) error
 	})
 	r.cluster.random.Shuffle(len(roles), func(i, j int) { roles[i], roles[j] = roles[j], roles[i] })
 	for _, role := range roles {
-		if r.cluster.config.Crossplane == Crossplane24 && metav1.GetControllerOfNoCopy(observed[role]) == nil {
+		if !r.cluster.config.Crossplane.Deletes(observed[role]) {
 			continue // It leaves the references, and stays in the cluster.
 		}
 		o := observed[role].DeepCopy()

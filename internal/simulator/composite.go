@@ -73,7 +73,7 @@ type reconciliation struct {
 func (c *Cluster) reconcileComposite(key store.Key) {
 	observed := c.Faults.Informer(key.GVK).Peek(key)
 	if observed == nil {
-		delete(c.tracked, key)
+		c.config.Crossplane.Track(key, nil, nil)
 		return
 	}
 	r := &reconciliation{
@@ -132,7 +132,7 @@ func (r *reconciliation) finalize() error {
 	if err := r.removeFinalizer(finalizerComposite); err != nil {
 		return fmt.Errorf("cannot remove composite resource finalizer: %w", err)
 	}
-	delete(r.cluster.tracked, r.key)
+	r.cluster.config.Crossplane.Track(r.key, nil, nil)
 	r.mark(synced())
 	if r.cluster.store.Peek(r.key) == nil {
 		return nil

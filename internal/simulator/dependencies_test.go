@@ -12,6 +12,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/crossplane"
 )
 
 func secret(name string, labels map[string]any) *unstructured.Unstructured {
@@ -24,9 +25,9 @@ func requiring(selectors map[string]*fnv1.ResourceSelector) answer {
 }
 
 // settledWith a line of Crossplane.
-func settledWith(t *testing.T, line simulator.Line, f *fake, objects ...*unstructured.Unstructured) *cluster {
+func settledWith(t *testing.T, line crossplane.Line, f *fake, objects ...*unstructured.Unstructured) *cluster {
 	t.Helper()
-	c := newFake(t, f, func(config *simulator.Config) { config.Crossplane = line })
+	c := newFake(t, f, func(config *simulator.Config) { config.Crossplane = crossplane.New(line) })
 	applied(t, c, append(objects, server("demo", newer))...)
 	f.calls = nil
 	return c
@@ -36,15 +37,15 @@ func TestRequiredResourcesAreWatched(t *testing.T) {
 	byLabel := selector("Secret", simulator.Namespace, "")
 	byLabel.Match = &fnv1.ResourceSelector_MatchLabels{MatchLabels: &fnv1.MatchLabels{Labels: map[string]string{"of": "demo"}}}
 	cases := map[string]struct {
-		line    simulator.Line
+		line    crossplane.Line
 		changed *unstructured.Unstructured
 		events  int
 	}{
-		"NotIn23":         {simulator.Crossplane23, secret("named", map[string]any{"a": "b"}), 0},
-		"ByName":          {simulator.Crossplane24, secret("named", map[string]any{"a": "b"}), 2},
-		"ByLabel":         {simulator.Crossplane24, secret("new", map[string]any{"of": "demo"}), 1},
-		"LosesItsLabel":   {simulator.Crossplane24, secret("labeled", map[string]any{"of": "other"}), 1},
-		"NoSelectorFinds": {simulator.Crossplane24, secret("new", map[string]any{"of": "other"}), 0},
+		"NotIn23":         {crossplane.Line23, secret("named", map[string]any{"a": "b"}), 0},
+		"ByName":          {crossplane.Line24, secret("named", map[string]any{"a": "b"}), 2},
+		"ByLabel":         {crossplane.Line24, secret("new", map[string]any{"of": "demo"}), 1},
+		"LosesItsLabel":   {crossplane.Line24, secret("labeled", map[string]any{"of": "other"}), 1},
+		"NoSelectorFinds": {crossplane.Line24, secret("new", map[string]any{"of": "other"}), 0},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -65,17 +66,17 @@ func TestFirstCallHasOldAnswers(t *testing.T) {
 		return requiring(map[string]*fnv1.ResourceSelector{question: selector("Secret", simulator.Namespace, name)})
 	}
 	cases := map[string]struct {
-		line    simulator.Line
+		line    crossplane.Line
 		next    answer
 		restart bool
 		// want has the answers of each call.
 		want [][]string
 	}{
-		"NotIn23":       {line: simulator.Crossplane23, next: ask("q", "b"), want: [][]string{nil, {"q=b"}}},
-		"SameSelector":  {line: simulator.Crossplane24, next: ask("q", "a"), want: [][]string{{"q=a"}}},
-		"OtherSelector": {line: simulator.Crossplane24, next: ask("q", "b"), want: [][]string{{"q=a"}, {"q=b"}}},
-		"OtherQuestion": {line: simulator.Crossplane24, next: ask("r", "b"), want: [][]string{{"q=a"}, {"q=a", "r=b"}}},
-		"AfterRestart":  {line: simulator.Crossplane24, next: ask("q", "a"), restart: true, want: [][]string{nil, {"q=a"}}},
+		"NotIn23":       {line: crossplane.Line23, next: ask("q", "b"), want: [][]string{nil, {"q=b"}}},
+		"SameSelector":  {line: crossplane.Line24, next: ask("q", "a"), want: [][]string{{"q=a"}}},
+		"OtherSelector": {line: crossplane.Line24, next: ask("q", "b"), want: [][]string{{"q=a"}, {"q=b"}}},
+		"OtherQuestion": {line: crossplane.Line24, next: ask("r", "b"), want: [][]string{{"q=a"}, {"q=a", "r=b"}}},
+		"AfterRestart":  {line: crossplane.Line24, next: ask("q", "a"), restart: true, want: [][]string{nil, {"q=a"}}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -101,7 +102,7 @@ func TestFirstCallHasOldAnswers(t *testing.T) {
 }
 
 func TestResourceWithoutControllerStays(t *testing.T) {
-	for line, stays := range map[simulator.Line]bool{simulator.Crossplane23: false, simulator.Crossplane24: true} {
+	for line, stays := range map[crossplane.Line]bool{crossplane.Line23: false, crossplane.Line24: true} {
 		f := &fake{}
 		c := settledWith(t, line, f)
 		must(t, c.Edit(kindPod(), simulator.Namespace, "demo-1", simulator.ManagerEdit, func(pod *unstructured.Unstructured) { pod.SetOwnerReferences(nil) }))

@@ -14,6 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
 	"github.com/function-chroma/function-chroma/internal/untyped"
+	"github.com/function-chroma/function-chroma/test/support/crossplane"
 	"github.com/function-chroma/function-chroma/test/support/faults"
 )
 
@@ -25,6 +26,9 @@ type cluster struct {
 
 func newCluster(t testing.TB, config simulator.Config) *cluster {
 	t.Helper()
+	if config.Crossplane == nil {
+		config.Crossplane = crossplane.New(crossplane.Line23)
+	}
 	c, err := simulator.New(config)
 	if err != nil {
 		t.Fatal(err)

@@ -2,12 +2,16 @@ package simulator
 
 import (
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
 )
 
@@ -27,8 +31,12 @@ type Faults interface {
 	Container(pod, image string) ImageFault
 	// Lost says that the kubelet of a node does not answer.
 	Lost(node string) bool
-	// Backup returns a new volume with the backup of a Chroma, or nil.
-	Backup(of string) *Volume
+	// Prepare plays that command of the agent on the volume of a Pod.
+	Prepare(volume *Volume, pod *unstructured.Unstructured, told arguments.Prepare) chroma.VolumeStatus
+	// Restore plays that command of the agent. It returns the exit code and the termination message.
+	Restore(volume *Volume, told arguments.Restore) (code int32, message string)
+	// Delay is the time that an init container with these PVCs and arguments needs beside its usual time.
+	Delay(pvcs, written []string) time.Duration
 	// Counted is called for each watch event that the circuit breaker of a composite resource counts.
 	Counted(composite store.Key)
 }
@@ -40,17 +48,30 @@ type Informer interface {
 }
 
 // noFaults is a cluster in which all is well.
-type noFaults struct{ store *store.Store }
+type noFaults struct{ cluster *Cluster }
 
 func (noFaults) Run(_ Task, run func())                      { run() }
 func (noFaults) Requested(string) func()                     { return func() {} }
 func (noFaults) Admit(*store.Request) error                  { return nil }
-func (f noFaults) Informer(schema.GroupVersionKind) Informer { return f.store }
+func (f noFaults) Informer(schema.GroupVersionKind) Informer { return f.cluster.store }
 func (noFaults) Decided(_ store.Key, write func())           { write() }
 func (noFaults) Container(string, string) ImageFault         { return ImageFault{} }
 func (noFaults) Lost(string) bool                            { return false }
-func (noFaults) Backup(string) *Volume                       { return nil }
+func (noFaults) Delay(_, _ []string) time.Duration           { return 0 }
 func (noFaults) Counted(store.Key)                           {}
+
+func (noFaults) Restore(volume *Volume, told arguments.Restore) (code int32, message string) {
+	return volume.Restore(told)
+}
+
+func (f noFaults) Prepare(volume *Volume, pod *unstructured.Unstructured, told arguments.Prepare) chroma.VolumeStatus {
+	if volume.LacksData(pod) {
+		return report.Emptied()
+	}
+	status := volume.Prepare(told.Request(), told.KeepLog)
+	status.Compact = volume.Compact(told, status.State, f.cluster.Now())
+	return status
+}
 
 // The next methods give the faults access to the state that only the kubelet has.
 

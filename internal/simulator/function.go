@@ -3,11 +3,9 @@ package simulator
 import (
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 
 	fnv1 "github.com/crossplane/function-sdk-go/proto/v1"
-	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/structpb"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -18,11 +16,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
-const (
-	annotationRole = "crossplane.io/composition-resource-name"
-	// maxIterations of a function whose requirements do not get stable.
-	maxIterations = 5
-)
+const annotationRole = "crossplane.io/composition-resource-name"
 
 // composed resources by role.
 type composed map[string]*unstructured.Unstructured
@@ -94,92 +88,25 @@ func (r *reconciliation) request(observed composed) (*fnv1.RunFunctionRequest, e
 	}, nil
 }
 
-// call the function until its requirements are stable. The first call has the answers to the tracked requirements, if there are any.
+// call the function as often as the Line wants, and record the calls.
 func (r *reconciliation) call(request *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 	c := r.cluster
-	tracked := c.tracked[r.key].required
-	seeds, err := c.requireAll(tracked)
+	narrow := &narrowing{narrower: c.narrower, last: c.narrowed[r.key], this: narrowed{}}
+	var err error
+	r.record.Calls, err = c.config.Crossplane.Call(c, r.key, request, func(request *fnv1.RunFunctionRequest) Call {
+		received, err := narrow.request(request)
+		call := Call{Request: request, Err: err}
+		if err == nil {
+			call.Response, call.Err = r.kind.Function.RunFunction(context.Background(), received)
+			c.config.Called(call)
+		}
+		return call
+	})
+	c.narrowed[r.key] = narrow.this
 	if err != nil {
 		return nil, err
 	}
-	request.RequiredResources = seeds
-	earlier := c.asked[r.key]
-	narrow := &narrowing{narrower: c.narrower, last: c.narrowed[r.key], this: narrowed{}}
-	defer func() { c.asked[r.key], c.narrowed[r.key] = r.record.Calls, narrow.this }()
-
-	var requirements *fnv1.Requirements
-	for n := range maxIterations + 1 {
-		response, err := r.callOnce(request, earlier, narrow)
-		if err != nil {
-			return nil, err
-		}
-		fatal := slices.ContainsFunc(response.GetResults(), func(result *fnv1.Result) bool { return result.GetSeverity() == fnv1.Severity_SEVERITY_FATAL })
-		if fatal || proto.Equal(response.GetRequirements(), requirements) {
-			return response, nil
-		}
-		requirements = response.GetRequirements()
-		required, err := c.requireAll(requirements)
-		if err != nil {
-			return nil, err
-		}
-		if c.config.Crossplane == Crossplane24 {
-			required = withSeeds(seeds, required)
-			// Crossplane does not remember schemas, so a question for one always needs a second call.
-			if n == 0 && len(requirements.GetSchemas()) == 0 && sameAnswers(seeds, required) {
-				return response, nil
-			}
-		}
-		// No call sees what another one wrote into the desired state.
-		request = &fnv1.RunFunctionRequest{
-			Meta: request.GetMeta(), Observed: request.GetObserved(), Desired: &fnv1.State{}, Input: request.GetInput(),
-			Context: proto.CloneOf(response.GetContext()), RequiredResources: required,
-		}
-	}
-	return nil, fmt.Errorf("requirements didn't stabilize after the maximum number of iterations (%d)", maxIterations)
-}
-
-// callOnce calls the function, and records the call. Crossplane 2.3 uses only the requirements of all calls but the
-// last one. So the simulator omits such a call if it repeats one of the earlier reconciliation.
-func (r *reconciliation) callOnce(request *fnv1.RunFunctionRequest, earlier []Call, narrow *narrowing) (*fnv1.RunFunctionResponse, error) {
-	n := len(r.record.Calls)
-	call := Call{Request: request}
-	repeats := n < len(earlier)-1 && slices.Equal(r.record.Calls, earlier[:n]) && sameRequest(earlier[n].Request, request)
-	if repeats && r.cluster.config.Crossplane == Crossplane23 {
-		call = earlier[n]
-	} else {
-		received, err := narrow.request(request)
-		if err != nil {
-			return nil, err
-		}
-		call.Response, call.Err = r.kind.Function.RunFunction(context.Background(), received)
-		r.cluster.config.Called(call)
-	}
-	r.record.Calls = append(r.record.Calls, call)
-	return call.Response, call.Err
-}
-
-// sameRequest says whether two requests have the same Input, and the same versions of all objects.
-func sameRequest(a, b *fnv1.RunFunctionRequest) bool {
-	same := func(a, b *fnv1.Resource) bool { return a.GetResource() == b.GetResource() }
-	return a.GetInput() == b.GetInput() && same(a.GetObserved().GetComposite(), b.GetObserved().GetComposite()) &&
-		maps.EqualFunc(a.GetObserved().GetResources(), b.GetObserved().GetResources(), same) &&
-		sameAnswers(a.GetRequiredResources(), b.GetRequiredResources())
-}
-
-// requireAll resources that a function has asked for. Nil: it has not asked.
-func (c *Cluster) requireAll(requirements *fnv1.Requirements) (map[string]*fnv1.Resources, error) {
-	if requirements == nil {
-		return nil, nil
-	}
-	required := map[string]*fnv1.Resources{}
-	for name, selector := range requirements.GetResources() {
-		var err error
-		required[name], err = c.require(selector)
-		if err != nil {
-			return nil, fmt.Errorf("fetching resources for %s: %w", name, err)
-		}
-	}
-	return required, nil
+	return r.record.Calls[len(r.record.Calls)-1].Response, nil
 }
 
 // Find returns objects by name or by labels, from the informers. Without a namespace nothing namespaced is found by name.
@@ -201,20 +128,4 @@ func (c *Cluster) Find(wanted reconcile.Requirement) []*unstructured.Unstructure
 // IsComposed says whether Crossplane has composed an object.
 func IsComposed(object *unstructured.Unstructured) bool {
 	return untyped.Text(object, "metadata", "annotations", annotationRole) != ""
-}
-
-// require returns the answer to a selector.
-func (c *Cluster) require(selector *fnv1.ResourceSelector) (*fnv1.Resources, error) {
-	out := &fnv1.Resources{}
-	for _, o := range c.Find(reconcile.Requirement{
-		APIVersion: selector.GetApiVersion(), Kind: selector.GetKind(), Namespace: selector.GetNamespace(),
-		Name: selector.GetMatchName(), Labels: selector.GetMatchLabels().GetLabels(),
-	}) {
-		message, err := c.store.Message(o)
-		if err != nil {
-			return nil, err
-		}
-		out.Items = append(out.Items, &fnv1.Resource{Resource: message})
-	}
-	return out, nil
 }

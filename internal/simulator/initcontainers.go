@@ -58,7 +58,7 @@ func (c *kubelet) runOther(pod *unstructured.Unstructured, k *container, one *ot
 	case running != nil && one.sideContainer && !fault.Exits:
 		return true
 	case running != nil:
-		if wait := running.StartedAt.Add(initTime + c.compactTime(k.pvcs, one.arguments)).Sub(c.Now()); wait > 0 {
+		if wait := running.StartedAt.Add(initTime + c.Faults.Delay(k.pvcs, one.arguments)).Sub(c.Now()); wait > 0 {
 			c.Later(Task{ActorKubelet, k.key}, wait)
 			return one.sideContainer
 		}

@@ -8,25 +8,23 @@ import (
 	"github.com/function-chroma/function-chroma/internal/report"
 )
 
-// restore plays that command of the agent. A preview does not know the repository, so it assumes that a source exists.
+// restore plays that command of the agent.
 func (c *Cluster) restore(pvc string, written []string) (code int32, message string) {
 	if c.Repository != nil {
 		return c.Repository(written)
 	}
 	told, err := arguments.Parse[arguments.Restore](written)
-	switch backup := c.Faults.Backup(told.Of); {
-	case err != nil:
+	if err != nil {
 		return int32(exit.Usage), err.Error()
-	case c.volume(pvc).Restored:
-	case c.volume(pvc).Unwritable != "":
-		cause := c.volume(pvc).Unwritable
-		text, _ := json.Marshal(report.Restore{Unwritable: cause, Message: report.TextOf(cause)}) //nolint:errchkjson // It has only texts.
-		return int32(exit.Error), string(text)
-	case !c.volume(pvc).Empty():
+	}
+	return c.Faults.Restore(c.volume(pvc), told)
+}
+
+// Restore a backup to the volume. A preview does not know the repository, so it assumes that a source exists.
+func (v *Volume) Restore(told arguments.Restore) (code int32, message string) {
+	switch {
+	case !v.Empty():
 		return found(report.FoundData, "The volume has data, so no backup is restored.")
-	case backup != nil:
-		c.volumes[pvc] = backup
-		c.volumes[pvc].Restored = true
 	case told.Origin != "":
 		_, message = found(report.FoundNewSource, "The next Pod restores spec.storage.source.")
 		return int32(exit.Error), message

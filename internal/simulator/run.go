@@ -132,7 +132,7 @@ func (c *Cluster) Restart() {
 		c.finish(c.current, "crashed", nil)
 	}
 	clear(c.failures)
-	clear(c.tracked)
+	c.config.Crossplane.Restart()
 	c.ReconcileAll(ActorCrossplane, ActorClaims)
 }
 
@@ -144,7 +144,7 @@ func (c *Cluster) Restore(objects []*unstructured.Unstructured) {
 	}
 	c.kubelet.containers = nil
 	clear(c.failures)
-	clear(c.tracked)
+	c.config.Crossplane.Restart()
 	clear(c.queue.tasks)
 	c.store.Restore(objects)
 	c.ReconcileAll(ActorCrossplane, ActorClaims, ActorScheduler, ActorKubelet, ActorProvider, ActorBinder, ActorQuotas, ActorWorkloads)
@@ -174,10 +174,6 @@ type queue struct {
 	now      time.Time
 	sequence uint64
 	tasks    map[Task]due
-}
-
-func newQueue(start time.Time) *queue {
-	return &queue{now: start.UTC(), tasks: map[Task]due{}}
 }
 
 // add a task. A task that is in the queue already keeps the earlier of the two times.

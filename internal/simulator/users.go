@@ -79,13 +79,6 @@ func (c *Cluster) Edit(kind schema.GroupVersionKind, namespace, name, manager st
 	return err
 }
 
-// Annotate an object. An empty value removes the annotation.
-func (c *Cluster) Annotate(kind schema.GroupVersionKind, namespace, name, annotation, value string) error {
-	return c.Edit(kind, namespace, name, "kubectl-annotate", func(o *unstructured.Unstructured) {
-		o.SetAnnotations(withValue(o.GetAnnotations(), annotation, value))
-	})
-}
-
 // Delete an object in the background, in the foreground, or without what it owns.
 func (c *Cluster) Delete(kind schema.GroupVersionKind, namespace, name string, propagation metav1.DeletionPropagation) error {
 	return c.store.Delete(store.Key{GVK: kind, Namespace: namespace, Name: name}, store.DeleteOptions{Actor: ActorUser, Propagation: propagation})

@@ -9,8 +9,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/internal/compatibility"
-	"github.com/function-chroma/function-chroma/internal/receipt"
 	"github.com/function-chroma/function-chroma/internal/versions"
 )
 
@@ -21,40 +19,10 @@ type Volume struct {
 	Record versions.Record
 	// Filled before its first server here: a user restored or cloned the PVC.
 	Filled bool
-	// Restored from a backup by the agent.
-	Restored bool
-	// Damaged indexes after a power failure.
-	Damaged bool
-	// Memory that a server needs for the indexes. With a lower limit, the agent does not build a damaged one.
-	Memory int64
 	// LogKept says that the log can restore the indexes.
 	LogKept bool
-	// Settings of its collections.
-	Settings []compatibility.Setting
-	// Unfinished are the collections with sparse writes that the agent cannot finish.
-	Unfinished []string
-	// Unreadable by the agent.
-	Unreadable bool
-	// Unwritable says why the agent cannot write to it.
-	Unwritable chroma.Unwritable
-	// Receipt of its last backup. Zero: the simulation does not follow the backups of this volume.
-	Receipt receipt.Receipt
-	// Writes of clients that it has.
-	Writes int
-	// Stalled by an entry in the log that no server can apply.
-	Stalled bool
-	// HistoryShortened, because the volume is short of space.
-	HistoryShortened bool
-	// Deleted bytes that a request to compact frees, and the free space that it Needs but lacks.
-	Deleted, Needs int64
-	// Folders *.damaged and lost-*.
-	Folders int64
 	// Compacts are the results of all requests to compact. The agent remembers only the last one.
 	Compacts []chroma.CompactResult
-	// CompactTime is how long the agent works on a request.
-	CompactTime time.Duration
-	// Answers of the agent, one for each time that it prepared the volume.
-	Answers []chroma.VolumeState
 }
 
 // Opening of a volume by a container.
@@ -83,9 +51,6 @@ func (v *Volume) Running() []Opening {
 	}
 	return out
 }
-
-// Volume of a PVC, nil while no server has opened it.
-func (c *Cluster) Volume(pvc types.UID) *Volume { return c.volumes[string(pvc)] }
 
 // volume of a PVC. If a user created the PVC, the volume has data already.
 func (c *Cluster) volume(pvc string) *Volume {

@@ -87,7 +87,7 @@ func (c *Cluster) wakeCrossplane(change store.Change) {
 		if change.Outcome == store.OutcomeRemoved || deleting(change.After) {
 			delete(c.breakers, change.Key)
 		}
-		if c.breakerAllows(change.Key, change) {
+		if c.breakerAllows(change.Key, change.Key, change.Before, change.After) {
 			c.Wake(ActorCrossplane, change.Key)
 		}
 		for _, xr := range []*unstructured.Unstructured{change.Before, change.After} {
@@ -103,8 +103,12 @@ func (c *Cluster) wakeCrossplane(change store.Change) {
 	}
 	for _, composite := range c.config.Composites {
 		for _, xr := range c.store.List(composite.Kind, "") {
-			watched := c.watchedBy(&composite, xr, change)
-			if key := store.KeyOf(xr); (watched.Before != nil || watched.After != nil) && c.breakerAllows(key, watched) {
+			key, refers := store.KeyOf(xr), slices.Contains(composite.references(xr), change.Key)
+			// A selector with labels can find only one of the two versions.
+			watched := slices.DeleteFunc([]*unstructured.Unstructured{change.Before, change.After}, func(object *unstructured.Unstructured) bool {
+				return object == nil || !c.config.Crossplane.Watches(key, change.Key, object, refers)
+			})
+			if len(watched) > 0 && c.breakerAllows(key, change.Key, watched...) {
 				c.Wake(ActorCrossplane, key)
 			}
 		}

@@ -28,6 +28,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/shared/protocol"
 	"github.com/function-chroma/function-chroma/internal/settings"
 	"github.com/function-chroma/function-chroma/internal/simulator"
+	"github.com/function-chroma/function-chroma/test/support/crossplane"
 	"github.com/function-chroma/function-chroma/test/support/faults"
 )
 
@@ -106,7 +107,7 @@ func exercise(t *testing.T, into, ofObjects permissions) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c, err = simulator.New(simulator.Config{Composites: []simulator.Composite{
+	c, err = simulator.New(simulator.Config{Crossplane: crossplane.New(crossplane.Line23), Composites: []simulator.Composite{
 		{Kind: chroma.GroupVersionKind(), Function: recorder{Function: function, permissions: into, ofObjects: ofObjects}},
 	}})
 	if err != nil {

@@ -22,6 +22,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
 	"github.com/function-chroma/function-chroma/plugin/preview"
 	"github.com/function-chroma/function-chroma/test/support/fakeapi"
+	"github.com/function-chroma/function-chroma/test/support/faults"
 )
 
 // A cluster is simulated, with the real function in it. The plugin reaches it as it reaches a real one. Its clock runs with the real clock.
@@ -131,7 +132,7 @@ func (c *cluster) write(r *http.Request) (*unstructured.Unstructured, error) {
 	if r.Header.Get("Content-Type") == string(types.MergePatchType) {
 		live := c.Store().ByUID(object.GetUID())
 		for key, value := range object.GetAnnotations() {
-			err = errors.Join(err, c.Annotate(live.GroupVersionKind(), live.GetNamespace(), live.GetName(), key, value))
+			err = errors.Join(err, faults.Of(c.Cluster).Annotate(live.GroupVersionKind(), live.GetNamespace(), live.GetName(), key, value))
 		}
 		return c.Store().ByUID(object.GetUID()), err
 	}

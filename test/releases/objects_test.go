@@ -18,6 +18,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
 	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/test/releases"
+	"github.com/function-chroma/function-chroma/test/support/faults"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -173,7 +174,7 @@ func TestLostPVCStaysLostAfterUpgrade(t *testing.T) {
 					t.Errorf("status.pvcUID: want %q, got %q", lost, got)
 				}
 
-				if err := r.Annotate(r.key.GVK, r.key.Namespace, r.key.Name, chroma.AnnotationAcceptPVC, "new/"+lost); err != nil {
+				if err := faults.Of(r.Cluster).Annotate(r.key.GVK, r.key.Namespace, r.key.Name, chroma.AnnotationAcceptPVC, "new/"+lost); err != nil {
 					t.Fatal(err)
 				}
 				r.settle()

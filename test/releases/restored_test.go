@@ -26,6 +26,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/plugin/manifest/pipeline"
 	"github.com/function-chroma/function-chroma/test/releases"
+	"github.com/function-chroma/function-chroma/test/support/crossplane"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -168,6 +169,7 @@ func (s stored) restore(t *testing.T, name string) *restored {
 		t.Fatal(err)
 	}
 	r.Cluster, err = simulator.New(simulator.Config{
+		Crossplane: crossplane.New(crossplane.Line23),
 		Composites: []simulator.Composite{{Kind: xr.GroupVersionKind(), Function: r, Input: s.inputOf(t, xr)}},
 		Start:      xr.GetCreationTimestamp().Add(time.Hour),
 		Changed:    func(change store.Change) { r.changes = append(r.changes, change) },

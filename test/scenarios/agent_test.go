@@ -12,6 +12,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/faults"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -152,18 +153,18 @@ func TestRefusedAgentStartsServerAlone(t *testing.T) {
 func TestDataIntact(t *testing.T) {
 	skip.Below(t, level.All)
 	for name, tc := range map[string]struct {
-		volume  simulator.Volume
+		volume  faults.Volume
 		emptied bool
 		keepLog bool
 		want    string
 	}{
 		"Intact":        {keepLog: true, want: "True Intact"},
-		"Rebuilt":       {volume: simulator.Volume{Damaged: true}, keepLog: true, want: "True IndexRebuilt"},
-		"Damaged":       {volume: simulator.Volume{Damaged: true}, want: "False IndexDamaged"},
-		"NotBuilt":      {volume: simulator.Volume{Damaged: true, Memory: 32 * gibibyte}, keepLog: true, want: "False IndexNotBuilt"},
+		"Rebuilt":       {volume: faults.Volume{Damaged: true}, keepLog: true, want: "True IndexRebuilt"},
+		"Damaged":       {volume: faults.Volume{Damaged: true}, want: "False IndexDamaged"},
+		"NotBuilt":      {volume: faults.Volume{Damaged: true, Memory: 32 * gibibyte}, keepLog: true, want: "False IndexNotBuilt"},
 		"LogIncomplete": {want: "False LogIncomplete"},
 		"Missing":       {emptied: true, keepLog: true, want: "False DataMissing"},
-		"NotChecked":    {volume: simulator.Volume{Unreadable: true}, keepLog: true, want: "Unknown NotChecked"},
+		"NotChecked":    {volume: faults.Volume{Unreadable: true}, keepLog: true, want: "Unknown NotChecked"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, nil)

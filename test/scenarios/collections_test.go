@@ -13,12 +13,13 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/faults"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // exceedLimits of VecturaDB in a collection.
-func (w *world) exceedLimits() *simulator.Volume {
+func (w *world) exceedLimits() *faults.Volume {
 	volume := w.Volume(w.pvc("demo").GetUID())
 	volume.Settings = []compatibility.Setting{{Collection: "docs", Name: "sync_threshold", Value: 10000}}
 	return volume

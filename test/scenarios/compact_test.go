@@ -16,11 +16,12 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/faults"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
-func (w *world) demoVolume() *simulator.Volume { return w.Volume(w.pvc("demo").GetUID()) }
+func (w *world) demoVolume() *faults.Volume { return w.Volume(w.pvc("demo").GetUID()) }
 
 // compact with a request, and wait for all that follows.
 func (w *world) compact(request string) {
@@ -93,19 +94,19 @@ func TestCompactIsNeverRepeated(t *testing.T) {
 func TestCompactResults(t *testing.T) {
 	skip.Below(t, level.All)
 	for name, tc := range map[string]struct {
-		volume        func(*simulator.Volume)
+		volume        func(*faults.Volume)
 		removeFolders string
 		want          finding.Reason
 		message       string
 	}{
-		"Erased":  {volume: func(v *simulator.Volume) { v.Deleted = 7e6 }, want: finding.CompactErased, message: "freed 6.7 MiB"},
-		"NoSpace": {volume: func(v *simulator.Volume) { v.Needs = 7e6 + 1 }, want: finding.CompactNoSpace, message: "needs about 6.7 MiB"},
-		"Failed":  {volume: func(v *simulator.Volume) { v.Unreadable = true }, want: finding.CompactFailed, message: "cannot read the volume"},
+		"Erased":  {volume: func(v *faults.Volume) { v.Deleted = 7e6 }, want: finding.CompactErased, message: "freed 6.7 MiB"},
+		"NoSpace": {volume: func(v *faults.Volume) { v.Needs = 7e6 + 1 }, want: finding.CompactNoSpace, message: "needs about 6.7 MiB"},
+		"Failed":  {volume: func(v *faults.Volume) { v.Unreadable = true }, want: finding.CompactFailed, message: "cannot read the volume"},
 		"FoldersStay": {
-			volume: func(v *simulator.Volume) { v.Folders = 2 }, removeFolders: "earlier",
+			volume: func(v *faults.Volume) { v.Folders = 2 }, removeFolders: "earlier",
 			want: finding.CompactIncomplete, message: "kubectl chroma compact demo --remove-folders",
 		},
-		"FoldersRemoved": {volume: func(v *simulator.Volume) { v.Folders = 2 }, removeFolders: "a", want: finding.CompactErased},
+		"FoldersRemoved": {volume: func(v *faults.Volume) { v.Folders = 2 }, removeFolders: "a", want: finding.CompactErased},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := ready(t, image159)

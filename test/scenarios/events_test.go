@@ -19,6 +19,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
 	"github.com/function-chroma/function-chroma/internal/untyped"
+	"github.com/function-chroma/function-chroma/test/support/faults"
 )
 
 // historyOf a PVC. The methods in this file write the events of the cluster into the histories.
@@ -307,7 +308,7 @@ func (o *oracle) noteEdit(c store.Change) {
 }
 
 // noteOpenings of a volume, and check each start that the function chose. It says whether there were any.
-func (o *oracle) noteOpenings(pvc types.UID, volume *simulator.Volume) bool {
+func (o *oracle) noteOpenings(pvc types.UID, volume *faults.Volume) bool {
 	h := o.historyOf(pvc)
 	if volume.Restored && !h.fromBackup {
 		h.facts, h.fromBackup = append(o.backup.copyToOtherPVC().facts, h.facts...), true
@@ -323,7 +324,7 @@ func (o *oracle) noteOpenings(pvc types.UID, volume *simulator.Volume) bool {
 	return opened
 }
 
-func (o *oracle) noteOpening(pvc types.UID, volume *simulator.Volume, started container) {
+func (o *oracle) noteOpening(pvc types.UID, volume *faults.Volume, started container) {
 	h, composed, pod := o.historyOf(pvc), o.composedPods[started.pod], o.w.Store().ByUID(started.pod)
 	version, _ := versionOf(started.image)
 	opened := &fact{

@@ -22,6 +22,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
 	"github.com/function-chroma/function-chroma/internal/untyped"
+	"github.com/function-chroma/function-chroma/test/support/crossplane"
 	"github.com/function-chroma/function-chroma/test/support/faults"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -122,9 +123,9 @@ func (w *world) addGatewayPod(image string) {
 
 func TestGatewayIsAddedAndRemovedInOrder(t *testing.T) {
 	skip.Below(t, level.Merge)
-	for _, line := range simulator.Lines() {
+	for _, line := range crossplane.Lines() {
 		t.Run(string(line), func(t *testing.T) {
-			w := newWorld(t, func(config *simulator.Config) { config.Crossplane = line })
+			w := newWorld(t, func(config *simulator.Config) { config.Crossplane = crossplane.New(line) })
 			w.addSecret(tokensSecret)
 			w.settleWith(image159, withAllowFrom)
 			policy := w.Get(kindPolicy, namespace, "demo-access").Object["spec"]

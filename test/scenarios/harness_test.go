@@ -25,6 +25,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/settings"
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/crossplane"
 	"github.com/function-chroma/function-chroma/test/support/faults"
 )
 
@@ -113,6 +114,7 @@ func build(t *testing.T, change func(*simulator.Config)) *world {
 	}
 	w.input = input
 	config := simulator.Config{
+		Crossplane: crossplane.New(crossplane.Line23),
 		Composites: []simulator.Composite{{Kind: kindChroma, Function: altered{fn: fn, w: w}, Input: input}},
 		Reconciled: func(p *simulator.Reconciliation) { w.reconciliations = append(w.reconciliations, p) },
 		Changed:    func(c store.Change) { w.changes = append(w.changes, c) },

@@ -204,7 +204,8 @@ func TestSnapshotBeforeFirstServerLooksNew(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			r := newRun(t, 1, realFunction)
 			visible := func() []any {
-				all := []any{ptr.Deref(r.demoVolume(), simulator.Volume{})}
+				volume := ptr.Deref(r.demoVolume(), faults.Volume{Volume: &simulator.Volume{}})
+				all := []any{*volume.Volume, volume}
 				for _, object := range r.Objects() {
 					object = object.DeepCopy()
 					object.SetResourceVersion("")

@@ -275,7 +275,7 @@ func (o *oracle) changed(c store.Change) {
 	opened := false
 	for uid, volume := range o.w.Volumes() {
 		o.oneServer(uid, volume)
-		opened = o.noteOpenings(types.UID(uid), volume) || opened
+		opened = o.noteOpenings(types.UID(uid), o.w.Volume(types.UID(uid))) || opened
 	}
 	if kind := c.Key.GVK.Kind; opened || kind == "PersistentVolumeClaim" || kind == kindChroma.Kind || kind == kindXChroma.Kind {
 		o.checkRecords()

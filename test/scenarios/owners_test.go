@@ -10,6 +10,7 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/simulator"
+	"github.com/function-chroma/function-chroma/test/support/crossplane"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -49,10 +50,10 @@ func TestObjectWithoutOwnerIsDeleted(t *testing.T) {
 		"Hibernation": chromaOf("demo", image158, func(c *chroma.Chroma) { backup(c); c.Spec.Hibernate = true }),
 	}
 	for name, changed := range cases {
-		for _, line := range simulator.Lines() {
+		for _, line := range crossplane.Lines() {
 			t.Run(name+"/"+string(line), func(t *testing.T) {
 				play := func(disowned bool) (result []string) {
-					w := newWorld(t, func(config *simulator.Config) { config.Crossplane = line })
+					w := newWorld(t, func(config *simulator.Config) { config.Crossplane = crossplane.New(line) })
 					w.apply(chromaOf("demo", image158, backup))
 					w.settle()
 					for _, o := range w.composed() {

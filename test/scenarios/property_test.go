@@ -33,6 +33,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
 	"github.com/function-chroma/function-chroma/internal/untyped"
+	"github.com/function-chroma/function-chroma/test/support/crossplane"
 	"github.com/function-chroma/function-chroma/test/support/level"
 )
 
@@ -278,8 +279,8 @@ func (r *run) play(t fataler, c *choice, length int) {
 		}
 	}
 	r.rest(t, c)
-	for _, volume := range r.Volumes() {
-		for _, state := range volume.Answers {
+	for uid := range r.Volumes() {
+		for _, state := range r.Volume(types.UID(uid)).Answers {
 			r.counts[answered(state)]++
 		}
 	}
@@ -614,8 +615,8 @@ func TestSimulation(t *testing.T) {
 						if c.between(0, 2) == 0 {
 							define = claimBacked
 						}
-						line := simulator.Lines()[seed%uint64(len(simulator.Lines()))]
-						r := newRunOf(t, seed, func(config *simulator.Config) { define(config); config.Crossplane = line }, realFunction)
+						line := crossplane.Lines()[seed%uint64(len(crossplane.Lines()))]
+						r := newRunOf(t, seed, func(config *simulator.Config) { define(config); config.Crossplane = crossplane.New(line) }, realFunction)
 						r.counts["sequences with Crossplane "+string(line)]++
 						r.play(seeded{t, seed}, c, c.between(disturbancesPerSequence/2, disturbancesPerSequence*2))
 						play.took(t, r.counts)

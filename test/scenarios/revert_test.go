@@ -16,6 +16,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
 	"github.com/function-chroma/function-chroma/internal/untyped"
+	"github.com/function-chroma/function-chroma/test/support/faults"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -40,7 +41,7 @@ func (r *run) backUpWithReceipt(newest receipt.Receipt) receipt.Receipt {
 }
 
 // restartOn a volume that changes while no server runs, and say whether the next one serves.
-func (r *run) restartOn(change func(*simulator.Volume)) bool {
+func (r *run) restartOn(change func(*faults.Volume)) bool {
 	old := r.pod("demo")
 	if old == nil || !r.deletePod(nil) {
 		return false
@@ -58,7 +59,7 @@ func (r *run) revertVolume(c *choice) bool {
 	r.spec.Spec.Backup.RestoreOnCreate = false // The next Chroma of the sequence begins without the backup.
 	r.applySpec()
 	name := fmt.Sprint("volume", r.Now().UnixNano())
-	if !r.restartOn(func(v *simulator.Volume) { v.Receipt = receipt.Receipt{Volume: name} }) {
+	if !r.restartOn(func(v *faults.Volume) { v.Receipt = receipt.Receipt{Volume: name} }) {
 		return true
 	}
 	snapshot, writes, goesBack := *r.demoVolume(), c.between(0, 2), c.between(0, 3) > 0
@@ -68,7 +69,7 @@ func (r *run) revertVolume(c *choice) bool {
 	defer func() { r.oracle.lostWrites = false }()
 	for i := range c.between(1, 2) { // A second restart hides nothing.
 		r.CrashCrossplane(c.between(0, 5), c.coin())
-		if !r.restartOn(func(v *simulator.Volume) {
+		if !r.restartOn(func(v *faults.Volume) {
 			if goesBack && i == 0 {
 				v.Receipt, v.Writes = snapshot.Receipt, snapshot.Writes
 			}
@@ -104,7 +105,7 @@ func (o *oracle) checkNoFalseAlarm(c store.Change) {
 func TestStepsShowOutdatedVolume(t *testing.T) {
 	skip.Below(t, level.Merge)
 	r := newRunWithSavedData(t, true)
-	r.restartOn(func(v *simulator.Volume) { v.Receipt = receipt.Receipt{Volume: "V", Number: 3} })
+	r.restartOn(func(v *faults.Volume) { v.Receipt = receipt.Receipt{Volume: "V", Number: 3} })
 	r.oracle.lostWrites = true
 	r.setContinuousPod(announced(false, `{"ahead":{"snapshot":"57e957e9","time":"NOW","receipt":"V/9/earlier//other"}}`))
 	r.want("demo", finding.DataIntact, metav1.ConditionFalse, finding.VolumeOutdated)

@@ -7,7 +7,7 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
-	"github.com/function-chroma/function-chroma/internal/simulator"
+	"github.com/function-chroma/function-chroma/test/support/faults"
 )
 
 // A start of a server that the function chose.
@@ -168,7 +168,7 @@ func (d dataState) compatible(version compatibility.Version, permissions compati
 }
 
 // checkBackup is rule 12: no server starts without the data of its backup.
-func (o *oracle) checkBackup(pvc types.UID, volume *simulator.Volume, composed *composedPod) {
+func (o *oracle) checkBackup(pvc types.UID, volume *faults.Volume, composed *composedPod) {
 	switch h := o.historyOf(pvc); {
 	case !composed.needsBackup && !h.emptied, h.openings > 0, volume.Filled:
 	case !composed.needsBackup && h.dataForgotten:

@@ -17,6 +17,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/decider/distributed"
 	"github.com/function-chroma/function-chroma/internal/settings"
 	"github.com/function-chroma/function-chroma/internal/simulator"
+	"github.com/function-chroma/function-chroma/test/support/crossplane"
 	"github.com/function-chroma/function-chroma/test/support/workloads"
 )
 
@@ -43,7 +44,11 @@ func settled(b *testing.B) (*composition.Function, *fnv1.RunFunctionRequest) {
 		b.Fatal(err)
 	}
 	r := &recorder{Function: function}
-	if cluster, err = simulator.New(simulator.Config{Composites: []simulator.Composite{{Kind: v1alpha1.GroupVersionKind(), Function: r}}}); err != nil {
+	config := simulator.Config{
+		Crossplane: crossplane.New(crossplane.Line23),
+		Composites: []simulator.Composite{{Kind: v1alpha1.GroupVersionKind(), Function: r}},
+	}
+	if cluster, err = simulator.New(config); err != nil {
 		b.Fatal(err)
 	}
 	workloads.Add(cluster)

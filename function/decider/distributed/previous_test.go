@@ -20,10 +20,7 @@ const manager = previous.ManagerPrefix + "0123456789abcdef0123456789abcdef012345
 // managed gives an object as the API server keeps it: with a record of who applied which field.
 func managed(t *testing.T, c *cluster, role string, change func(*unstructured.Unstructured), hand func(*unstructured.Unstructured)) {
 	t.Helper()
-	s, err := store.New(store.Config{Now: func() time.Time { return c.Now }})
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := store.New(store.Config{Now: func() time.Time { return c.Now }})
 	intent := c.Resource(role).DeepCopy()
 	status := intent.Object["status"]
 	delete(intent.Object, "status")

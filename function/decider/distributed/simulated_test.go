@@ -18,6 +18,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/settings"
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/crossplane"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -41,6 +42,7 @@ func simulate(t *testing.T) *simulated {
 		t.Fatal(err)
 	}
 	s.Cluster, err = simulator.New(simulator.Config{
+		Crossplane: crossplane.New(crossplane.Line23),
 		Composites: []simulator.Composite{{Kind: v1alpha1.GroupVersionKind(), Function: function, Input: input}},
 		Changed:    func(change store.Change) { s.writes = append(s.writes, change) },
 	})

@@ -25,7 +25,7 @@ func TestShortcutsChangeNoResult(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		key := Key{GVK: Kind("example.org/v1", "Thing"), Name: "a"}
 		var s *Store
-		s = checked(New(Config{Now: func() time.Time { return time.Unix(1, 0) }, Managed: func(r Request) bool {
+		s = New(Config{Now: func() time.Time { return time.Unix(1, 0) }, Managed: func(r Request) bool {
 			if r.Before == nil {
 				return true
 			}
@@ -35,7 +35,7 @@ func TestShortcutsChangeNoResult(t *testing.T) {
 				t.Fatalf("merge: -want, +got:\n%s", diff)
 			}
 			return true
-		}}))
+		}})
 		live := checked(s.Apply(key.Object(drawContent(t)), Options{Manager: "one"}))
 		for range 4 {
 			by := Options{

@@ -47,7 +47,7 @@ type record struct {
 }
 
 // New store without objects.
-func New(config Config) (*Store, error) {
+func New(config Config) *Store {
 	if config.Requested == nil {
 		config.Requested = func(string) func() { return func() {} }
 	}
@@ -57,7 +57,7 @@ func New(config Config) (*Store, error) {
 	if config.Changed == nil {
 		config.Changed = func(Change) {}
 	}
-	return &Store{config: config, merger: newMerger(), records: map[Key]*record{}}, nil
+	return &Store{config: config, merger: newMerger(), records: map[Key]*record{}}
 }
 
 // Peek at an object. It is nil when there is none.

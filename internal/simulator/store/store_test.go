@@ -10,12 +10,8 @@ import (
 	"pgregory.net/rapid"
 )
 
-func newStore(t interface{ Fatal(args ...any) }) *Store {
-	s, err := New(Config{Now: func() time.Time { return time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC) }})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return s
+func newStore() *Store {
+	return New(Config{Now: func() time.Time { return time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC) }})
 }
 
 func configMap(data map[string]any, metadata map[string]any) *unstructured.Unstructured {
@@ -92,7 +88,7 @@ func TestApply(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			s := newStore(t)
+			s := newStore()
 			for _, o := range tc.before {
 				if _, err := s.Apply(o, Options{Manager: "one"}); err != nil {
 					t.Fatal(err)
@@ -118,7 +114,7 @@ func TestApply(t *testing.T) {
 }
 
 func TestOmittedFieldsAreRemoved(t *testing.T) {
-	s := newStore(t)
+	s := newStore()
 	for _, data := range []map[string]any{{"a": "1", "b": "1"}, {"a": "1"}} {
 		if _, err := s.Apply(configMap(data, nil), Options{Manager: "one"}); err != nil {
 			t.Fatal(err)
@@ -185,7 +181,7 @@ func TestValidation(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			s := newStore(t)
+			s := newStore()
 			stored, err := s.Apply(tc.first, Options{Manager: "m"})
 			if err == nil && tc.status != nil {
 				changed := stored.DeepCopy()
@@ -210,7 +206,7 @@ func TestValidation(t *testing.T) {
 // always merges goes through the same versions.
 func TestShortCutOfNoOps(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		fast, full := newStore(t), newStore(t)
+		fast, full := newStore(), newStore()
 		for range rapid.IntRange(1, 25).Draw(t, "writes") {
 			data := map[string]any{}
 			for _, key := range []string{"a", "b", "c"} {

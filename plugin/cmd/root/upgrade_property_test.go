@@ -80,7 +80,7 @@ func (w demoCluster) set(t rapid.TB, image string) {
 
 func (w demoCluster) annotate(t rapid.TB, key string) {
 	t.Helper()
-	if err := w.Annotate(chroma.GroupVersionKind(), "default", "demo", key, chroma.AnnotationTrue); err != nil {
+	if err := faults.Of(w.Cluster).Annotate(chroma.GroupVersionKind(), "default", "demo", key, chroma.AnnotationTrue); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -27,6 +27,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/settings"
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/crossplane"
 	"github.com/function-chroma/function-chroma/test/support/requests"
 	"github.com/function-chroma/function-chroma/test/support/workloads"
 )
@@ -82,6 +83,7 @@ func emptyWorld(t *testing.T, of system, input string) *world {
 	function, err := composition.New(logging.NewNopLogger(), settings.Environment{ChecksDisabled: true}, func() time.Time { return w.Now() })
 	w.must(err)
 	w.Cluster, err = simulator.New(simulator.Config{
+		Crossplane: crossplane.New(crossplane.Line23),
 		Composites: []simulator.Composite{{Kind: of.kind, Function: function, Input: requests.Struct(t, w.parse(input).(map[string]any))}},
 	})
 	w.must(err)

@@ -60,7 +60,7 @@ func (w *world) ask(request chroma.RestoreRequest) {
 	request.ID, request.Of, request.RepositorySecret = untyped.Text(w.composite(), "status", "nextRestoreID"), name, "repository"
 	text, err := json.Marshal(request)
 	w.must(err)
-	w.must(w.Annotate(w.kind, namespace, name, chroma.AnnotationRestore, string(text)))
+	w.must(faults.Of(w.Cluster).Annotate(w.kind, namespace, name, chroma.AnnotationRestore, string(text)))
 }
 
 func (w *world) request(request chroma.RestoreRequest) {

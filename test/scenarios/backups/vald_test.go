@@ -149,6 +149,6 @@ func TestValdBackupLearnsOfRestarts(t *testing.T) {
 	w.backUp("Succeeded", `{"snapshot": "dddd", "time": "NOW"}`)
 	faults.Of(w.Cluster).CrashPod(namespace, "vald-agent-2", 137, false)
 	expect("after a confirmation and another crash", map[string]int64{"vald-agent-2": 0})
-	w.must(w.Annotate(w.kind, namespace, name, valdv1.AnnotationLossHandled, w.Now().Format(time.RFC3339)))
+	w.must(faults.Of(w.Cluster).Annotate(w.kind, namespace, name, valdv1.AnnotationLossHandled, w.Now().Format(time.RFC3339)))
 	expect("after the annotation", nil)
 }

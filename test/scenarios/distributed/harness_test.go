@@ -30,6 +30,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/settings"
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/crossplane"
 	"github.com/function-chroma/function-chroma/test/support/faults"
 	"github.com/function-chroma/function-chroma/test/support/workloads"
 )
@@ -117,7 +118,7 @@ func newSystem(t failure, seed uint64, made mistake) *system {
 		t.Fatalf("%v", err)
 	}
 	s.Cluster, err = simulator.New(simulator.Config{
-		Seed: seed, Crossplane: lineOf(seed), Nodes: []string{"node-1", "node-2"},
+		Seed: seed, Crossplane: crossplane.New(lineOf(seed)), Nodes: []string{"node-1", "node-2"},
 		Composites: []simulator.Composite{{Kind: kindChroma(), Function: s, Input: input}},
 		Changed:    s.changed, Called: s.askAgain, Reconciled: s.passed,
 	})
@@ -130,8 +131,8 @@ func newSystem(t failure, seed uint64, made mistake) *system {
 }
 
 // lineOf Crossplane for a seed. The stories have the seed 1, and the oldest line.
-func lineOf(seed uint64) simulator.Line {
-	return simulator.Lines()[(seed+1)%uint64(len(simulator.Lines()))]
+func lineOf(seed uint64) crossplane.Line {
+	return crossplane.Lines()[(seed+1)%uint64(len(crossplane.Lines()))]
 }
 
 // RunFunction with the mistake of a mutant.

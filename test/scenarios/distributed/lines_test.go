@@ -11,12 +11,12 @@ import (
 	"github.com/function-chroma/function-chroma/function/composition"
 	"github.com/function-chroma/function-chroma/function/decider/distributed"
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
-	"github.com/function-chroma/function-chroma/internal/simulator"
+	"github.com/function-chroma/function-chroma/test/support/crossplane"
 )
 
 // TestCredentialsGoOnlyToTheirServer: Crossplane 2.4 first calls the function with the new spec and the old Secrets.
 func TestCredentialsGoOnlyToTheirServer(t *testing.T) {
-	for seed := range uint64(len(simulator.Lines())) {
+	for seed := range uint64(len(crossplane.Lines())) {
 		t.Run(string(lineOf(seed)), func(t *testing.T) {
 			s := newSystem(t, seed, mistake{})
 			sent := map[string]bool{}

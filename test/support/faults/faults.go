@@ -23,7 +23,8 @@ type Faults struct {
 	// These stay when the cluster is healed.
 	policies    []func(*store.Request) error
 	silent      map[types.UID]bool
-	backups     map[string]*simulator.Volume
+	volumes     map[*simulator.Volume]*Volume
+	backups     map[string]*Volume
 	watchEvents map[store.Key]int
 }
 
@@ -69,7 +70,7 @@ func Of(cluster *simulator.Cluster) *Faults {
 	}
 	f := &Faults{
 		state: newState(), cluster: cluster,
-		silent: map[types.UID]bool{}, backups: map[string]*simulator.Volume{}, watchEvents: map[store.Key]int{},
+		silent: map[types.UID]bool{}, volumes: map[*simulator.Volume]*Volume{}, backups: map[string]*Volume{}, watchEvents: map[store.Key]int{},
 	}
 	cluster.Faults = hooks{f}
 	cluster.Handle(actorHeld, f.release)

@@ -1,6 +1,8 @@
 package faults
 
 import (
+	"maps"
+
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
@@ -11,6 +13,19 @@ import (
 
 // ManagerSet is the field manager of kubectl set.
 const ManagerSet = "kubectl-set"
+
+// Annotate an object. An empty value removes the annotation.
+func (f *Faults) Annotate(kind schema.GroupVersionKind, namespace, name, annotation, value string) error {
+	return f.cluster.Edit(kind, namespace, name, "kubectl-annotate", func(o *unstructured.Unstructured) {
+		annotations := map[string]string{}
+		maps.Copy(annotations, o.GetAnnotations())
+		annotations[annotation] = value
+		if value == "" {
+			delete(annotations, annotation)
+		}
+		o.SetAnnotations(annotations)
+	})
+}
 
 // SetImage of a Pod's first container, as kubectl set image does.
 func (f *Faults) SetImage(namespace, name, image string) error {

@@ -17,6 +17,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/composition/observe"
 	"github.com/function-chroma/function-chroma/internal/settings"
 	"github.com/function-chroma/function-chroma/internal/simulator"
+	"github.com/function-chroma/function-chroma/test/support/crossplane"
 )
 
 // Start is the time in the simulated cluster.
@@ -63,7 +64,8 @@ func Captured(tb testing.TB) []*fnv1.RunFunctionRequest {
 	input := Struct(tb, map[string]any{"pvcs": map[string]any{"providerConfigRef": map[string]any{"kind": "ProviderConfig", "name": "default"}}})
 	var err error
 	cluster, err = simulator.New(simulator.Config{
-		Start: Start(), Composites: []simulator.Composite{{Kind: chroma.GroupVersionKind(), Function: fn, Input: input}},
+		Crossplane: crossplane.New(crossplane.Line23),
+		Start:      Start(), Composites: []simulator.Composite{{Kind: chroma.GroupVersionKind(), Function: fn, Input: input}},
 		Called: func(call simulator.Call) { captured = append(captured, call.Request) },
 	})
 	if err != nil {
