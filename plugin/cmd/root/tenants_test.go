@@ -66,7 +66,7 @@ func TestAgentListsTenants(t *testing.T) {
 		"NoForwarding":  {state: "tokens", fault: fixture.Forbid("portforward")},
 		"NoPermission":  {state: "tokens", fault: fixture.Forbid("/pods/demo-1"), failure: "is forbidden"},
 		"NoAgent":       {state: "gateway-without-agent", failure: "has no agent"},
-		"OldAgent":      {state: "tokens", agent: http.NotFound, failure: "kubectl chroma restart demo -n default"},
+		"NoRoute":       {state: "tokens", agent: http.NotFound, failure: "cannot list the tenants"},
 		"AgentEnds": {
 			state: "tokens", failure: "does not answer",
 			agent: func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) },

@@ -136,9 +136,6 @@ func (k keyring) whyNotUsable(client token.Client) error {
 		return v.PodError
 	case !live.IsServing(v.Pod):
 		return exit.Errorf(exit.Unhealthy, "%s has no ready server to create the tenant. To see why: %s", name, k.command("status"))
-	case running.Tokens == k.access.Tokens && running.LimitedTokens == "":
-		return exit.Errorf(exit.Refused, "Pod %s is from an earlier release, and cannot read limited tokens. Restart the server once: %s --wait",
-			v.Pod.GetName(), k.command("restart"))
 	case running.Tokens != k.access.Tokens || running.LimitedTokens != k.access.LimitedTokens:
 		return exit.Errorf(exit.Unhealthy, "Pod %s does not use the Secrets of spec.access yet. To see why: %s", v.Pod.GetName(), k.command("status"))
 	}

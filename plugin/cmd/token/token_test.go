@@ -202,7 +202,7 @@ func TestRefusalChangesNothing(t *testing.T) {
 			change: setField("Chroma", "demo", true, "spec", "hibernate"), line: "create app", code: exit.Refused, want: "kubectl chroma wake -n default demo --wait",
 		},
 		"EarlierPod": {
-			change: withoutVolume("limited-tokens"), line: "create app --tenant acme", code: exit.Refused, want: "kubectl chroma restart -n default demo --wait",
+			change: withoutVolume("limited-tokens"), line: "create app --tenant acme", code: exit.Unhealthy, want: "does not use the Secrets of spec.access yet",
 		},
 		"OpenPod": {change: withoutVolume("tokens"), line: "create app --tenant acme", code: exit.Unhealthy, want: "does not use the Secrets of spec.access yet"},
 		"NoPod":   {change: without("Pod", "demo-1"), line: "create app --tenant acme", code: exit.Unhealthy, want: "no ready server"},

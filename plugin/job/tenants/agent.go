@@ -31,11 +31,7 @@ func fromAgent(ctx context.Context, client *cluster.Client, of *live.View, token
 	}
 	agent := live.ConnectAgent(ctx, client, pod).WithHeader(chroma.TokenHeader, history.Token(token))
 	err = agent.Call(ctx, http.MethodGet, report.PathTenants, nil, &names)
-	switch refusal, answered := errors.AsType[cluster.ServerError](err); {
-	case refusal.Code == http.StatusNotFound:
-		return nil, fmt.Errorf("the agent in Pod %s is too old. To give it the agent of the installed function: %s",
-			pod.GetName(), command("restart", of))
-	case err != nil && !answered && !apierrors.IsForbidden(err) && ctx.Err() == nil:
+	if _, answered := errors.AsType[cluster.ServerError](err); err != nil && !answered && !apierrors.IsForbidden(err) && ctx.Err() == nil {
 		return nil, fmt.Errorf("the agent in Pod %s does not answer. To see why: %s", pod.GetName(), command("status", of))
 	}
 	return names, err
