@@ -24,12 +24,7 @@ const (
 	answerLifetime = time.Minute
 )
 
-// CreateBrief creates a Job that only answers a question. It gets no retry.
-func CreateBrief(ctx context.Context, client *cluster.Client, job *unstructured.Unstructured) error {
-	return CreateWithin(ctx, client, job, answerTimeout)
-}
-
-// CreateWithin is CreateBrief for an answer that can take another time.
+// CreateWithin creates a Job that only answers a question, within some time. It gets no retry.
 func CreateWithin(
 	ctx context.Context, client *cluster.Client, job *unstructured.Unstructured, left time.Duration,
 ) error {
@@ -47,7 +42,7 @@ func CreateWithin(
 func Ask(
 	ctx context.Context, client *cluster.Client, job *unstructured.Unstructured, container string,
 ) (string, error) {
-	if err := CreateBrief(ctx, client, job); err != nil {
+	if err := CreateWithin(ctx, client, job, answerTimeout); err != nil {
 		return "", err
 	}
 	var log strings.Builder

@@ -26,9 +26,6 @@ type Access struct {
 // AccessOf a Pod.
 func AccessOf(pod *unstructured.Unstructured) Access {
 	out := Access{}
-	if pod == nil {
-		return out
-	}
 	for volume := range untyped.Items(pod, "spec", "volumes") {
 		switch volume["name"] {
 		case access.VolumeTokens:

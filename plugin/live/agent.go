@@ -15,6 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/history"
 	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 )
 
 // agentPatience is how long the status waits for the agent. Its lines are not worth more.
@@ -52,12 +53,8 @@ func HasAgent(pod *unstructured.Unstructured) bool { return agentOf(pod) != nil 
 
 // agentOf a Pod is its container that prepares the volume. Nil: it has none.
 func agentOf(pod *unstructured.Unstructured) map[string]any {
-	if pod == nil {
-		return nil
-	}
-	containers, _, _ := unstructured.NestedSlice(pod.Object, "spec", "initContainers")
-	for _, one := range containers {
-		if container, _ := one.(map[string]any); container["name"] == objects.Prepare {
+	for container := range untyped.Items(pod, "spec", "initContainers") {
+		if container["name"] == objects.Prepare {
 			return container
 		}
 	}

@@ -43,18 +43,12 @@ func (b Backups) Reported(id string) *chroma.BackupStatus {
 }
 
 // BackupsOf an object, which can be nil.
-func BackupsOf(object *unstructured.Unstructured) (out Backups) {
-	if object == nil {
-		return out
+func BackupsOf(object *unstructured.Unstructured) Backups {
+	return Backups{
+		Spec:       decodeAt[*chroma.Backup](object, "spec", "backup"),
+		Complete:   decodeAt[*chroma.BackupStatus](object, "status", "backup"),
+		Incomplete: decodeAt[*chroma.BackupStatus](object, "status", "incompleteBackup"),
 	}
-	read := func(into any, path ...string) {
-		value, _, _ := unstructured.NestedFieldNoCopy(object.Object, path...)
-		_ = convert(value, into) // The API server has checked the types.
-	}
-	read(&out.Spec, "spec", "backup")
-	read(&out.Complete, "status", "backup")
-	read(&out.Incomplete, "status", "incompleteBackup")
-	return out
 }
 
 // DescribeBackup of an object for a document. Nil stays nil.

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 )
 
 const eventFailedAttach, eventFailedMount, eventStarted = "FailedAttachVolume", "FailedMount", "Started"
@@ -22,11 +21,10 @@ type MountReport struct {
 
 // MountReport of the server's Pod.
 func (v *View) MountReport() MountReport {
-	pod := &corev1.Pod{}
-	if v.Pod == nil || runtime.DefaultUnstructuredConverter.FromUnstructured(v.Pod.Object, pod) != nil {
+	if v.Pod == nil {
 		return MountReport{}
 	}
-	return mountReportOf(pod, v.rawEvents)
+	return mountReportOf(podOf(v.Pod), v.rawEvents)
 }
 
 func mountReportOf(pod *corev1.Pod, all []*corev1.Event) MountReport {

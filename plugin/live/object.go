@@ -9,6 +9,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/function-chroma/function-chroma/function/shared/reconcile"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 )
 
@@ -21,9 +23,7 @@ func References(xr *unstructured.Unstructured, namespace string) []corev1.Object
 	if xr.GetNamespace() == "" {
 		path = []string{"spec", "resourceRefs"}
 	}
-	var out []corev1.ObjectReference
-	list, _, _ := unstructured.NestedFieldNoCopy(xr.Object, path...)
-	_ = convert(list, &out) // The API server has checked the types.
+	out := decodeAt[[]corev1.ObjectReference](xr, path...)
 	for i := range out {
 		out[i].Namespace = cmp.Or(out[i].Namespace, namespace)
 	}
@@ -35,9 +35,7 @@ func Conditions(object *unstructured.Unstructured) []v1.Condition {
 	if object == nil {
 		return nil
 	}
-	var list []metav1.Condition
-	conditions, _, _ := unstructured.NestedFieldNoCopy(object.Object, "status", "conditions")
-	_ = convert(conditions, &list) // The API server has checked the types.
+	list := decodeAt[[]metav1.Condition](object, "status", "conditions")
 	out := make([]v1.Condition, 0, len(list))
 	for _, c := range list {
 		out = append(out, v1.Condition{Type: c.Type, Status: string(c.Status), Reason: c.Reason, Message: c.Message, Since: Timestamp(c.LastTransitionTime.Time)})
@@ -68,9 +66,20 @@ func Timestamp(at time.Time) string {
 
 // Text at a path, empty when there is none.
 func Text(object *unstructured.Unstructured, path ...string) string {
-	if object == nil {
-		return ""
+	return untyped.Text(object, path...)
+}
+
+// decodeAt a path of an object, which can be nil. It returns the zero value if the field is absent.
+func decodeAt[T any](object *unstructured.Unstructured, path ...string) (out T) {
+	_ = convert(untyped.At[any](object, path...), &out) // The API server has checked the types.
+	return out
+}
+
+// podOf an object. It is empty if the object is nil, or cannot be read.
+func podOf(object *unstructured.Unstructured) *corev1.Pod {
+	pod := &corev1.Pod{}
+	if object == nil || reconcile.Decode(object, pod) != nil {
+		return &corev1.Pod{}
 	}
-	value, _, _ := unstructured.NestedString(object.Object, path...)
-	return value
+	return pod
 }

@@ -11,7 +11,6 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/decider/singlenode/objects"
-	"github.com/function-chroma/function-chroma/function/shared/reconcile"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/report"
@@ -56,19 +55,15 @@ func (v *View) Prepared() *chroma.VolumeStatus {
 
 // CompactRequest that the agent in the Pod was given. Empty: none.
 func (v *View) CompactRequest() string {
-	pod := &corev1.Pod{}
-	if v.Pod == nil || reconcile.Decode(v.Pod, pod) != nil || objects.AgentOf(pod) == nil {
+	agent := objects.AgentOf(podOf(v.Pod))
+	if agent == nil {
 		return ""
 	}
-	told, _ := arguments.Parse[arguments.Prepare](objects.AgentOf(pod).Args) // The agent reports a wrong value itself.
+	told, _ := arguments.Parse[arguments.Prepare](agent.Args) // The agent reports a wrong value itself.
 	return told.Compact
 }
 
 // InitContainers of the server's Pod.
 func (v *View) InitContainers() []corev1.ContainerStatus {
-	pod := &corev1.Pod{}
-	if v.Pod == nil || reconcile.Decode(v.Pod, pod) != nil {
-		return nil
-	}
-	return pod.Status.InitContainerStatuses
+	return podOf(v.Pod).Status.InitContainerStatuses
 }

@@ -10,10 +10,8 @@ import (
 )
 
 // RestoreOf returns the last restore of a Chroma or a ValdOperatorRelease, or nil.
-func RestoreOf(object *unstructured.Unstructured) (out *chroma.RestoreStatus) {
-	value, _, _ := unstructured.NestedFieldNoCopy(object.Object, "status", "restore")
-	_ = convert(value, &out) // The API server has checked the types.
-	return out
+func RestoreOf(object *unstructured.Unstructured) *chroma.RestoreStatus {
+	return decodeAt[*chroma.RestoreStatus](object, "status", "restore")
 }
 
 // Reported is the object with the newest status: the composite, or the claim if only that can be read.
@@ -24,12 +22,10 @@ func (v *View) Restore() *chroma.RestoreStatus { return RestoreOf(v.Reported()) 
 
 // LastRestoreRequest is what the last restore has asked for. It is empty if the function has chosen an own backup.
 func (v *View) LastRestoreRequest() chroma.RestoreRequest {
-	var source chroma.BackupSource
 	if Text(v.Reported(), "status", "restore", "id") != chroma.RestoreFromSource {
 		return RestoreRequest(Text(v.Reported(), "status", "restore", "request"))
 	}
-	value, _, _ := unstructured.NestedFieldNoCopy(v.Object.Object, "spec", "storage", "source", "backup")
-	_ = convert(value, &source) // The API server has checked the types.
+	source := decodeAt[chroma.BackupSource](v.Object, "spec", "storage", "source", "backup")
 	return chroma.RestoreRequest{
 		Of: source.Of, Snapshot: source.Snapshot,
 		RepositorySecret: source.RepositorySecret.Name, ServiceAccountName: source.ServiceAccountName,

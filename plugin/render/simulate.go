@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"runtime"
 	"slices"
 	"strings"
@@ -17,6 +16,7 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
+	"github.com/function-chroma/function-chroma/internal/settings"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
 	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
@@ -134,10 +134,7 @@ func (s *Cluster) simulate(group []manifest.Object, details Details) (*outcome, 
 func (s *Cluster) casesOf(run *preview.Simulation, group []manifest.Object) (cases []crossplane.Case) {
 	inputs := s.inputsOf(group)
 	for _, call := range run.NextCalls() {
-		settings := map[string]any{}
-		maps.Copy(settings, s.installation.input)
-		maps.Copy(settings, inputs[call.Composite.GroupVersionKind()])
-		cases = append(cases, crossplane.Case{Call: call, Settings: settings})
+		cases = append(cases, crossplane.Case{Call: call, Settings: settings.Overlay(s.installation.input, inputs[call.Composite.GroupVersionKind()])})
 	}
 	return cases
 }
@@ -159,10 +156,7 @@ func (s *Cluster) shared(namespace string) bool {
 
 // pvcOf a composite, if the files have it.
 func (s *Cluster) pvcOf(object manifest.Object) []*unstructured.Unstructured {
-	name := untyped.Text(object.Unstructured, "spec", "claimRef", "name")
-	if name == "" {
-		name = object.GetName()
-	}
+	name := cmp.Or(untyped.Text(object.Unstructured, "spec", "claimRef", "name"), object.GetName())
 	return s.Others.Find(reconcile.Requirement{
 		APIVersion: "v1", Kind: "PersistentVolumeClaim", Namespace: NamespaceOf(object.Unstructured), Name: chroma.PVCName(name),
 	})
@@ -261,8 +255,5 @@ func (s *Cluster) place(run *preview.Simulation, object manifest.Object) error {
 
 // NamespaceOf the objects that a composite composes.
 func NamespaceOf(composite *unstructured.Unstructured) string {
-	if composite.GetNamespace() != "" {
-		return composite.GetNamespace()
-	}
-	return untyped.Text(composite, "spec", "claimRef", "namespace")
+	return cmp.Or(composite.GetNamespace(), untyped.Text(composite, "spec", "claimRef", "namespace"))
 }

@@ -9,6 +9,7 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/decider/singlenode/objects"
+	"github.com/function-chroma/function-chroma/function/shared/protocol"
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
 	"github.com/function-chroma/function-chroma/internal/finding"
@@ -115,12 +116,7 @@ func processOf(v *live.View, image string) (Process, bool) {
 	if !slices.ContainsFunc(pod.Spec.Containers, hasImage) {
 		return Process{}, false
 	}
-	out := Process{Pod: string(pod.UID)}
-	isServer := func(c corev1.ContainerStatus) bool { return c.Name == objects.Container }
-	if i := slices.IndexFunc(pod.Status.ContainerStatuses, isServer); i >= 0 {
-		out.Restarts = pod.Status.ContainerStatuses[i].RestartCount
-	}
-	return out, true
+	return Process{Pod: string(pod.UID), Restarts: protocol.ContainerStatus(pod, objects.Container).RestartCount}, true
 }
 
 // serves tells whether the Pod answers with an image. The function must have seen the same Pod: it reports what the

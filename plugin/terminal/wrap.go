@@ -40,10 +40,7 @@ func Wrap(text string, width int) []string {
 
 // Pad text with spaces to a width, before it is colored.
 func Pad(text string, width int) string {
-	if missing := width - utf8.RuneCountInString(text); missing > 0 {
-		return text + strings.Repeat(" ", missing)
-	}
-	return text
+	return text + strings.Repeat(" ", max(0, width-utf8.RuneCountInString(text)))
 }
 
 // Shorten text to a width, with an ellipsis at the end.

@@ -4,7 +4,6 @@ package backup
 import (
 	"context"
 	"fmt"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -26,11 +25,11 @@ func New(f factory.Factory) *cobra.Command {
 }
 
 func newCreate(f factory.Factory) *cobra.Command {
-	o, wait, timeout := &change.Options{Factory: f}, false, time.Duration(0)
+	o, wait := &change.Options{Factory: f}, false
 	var loss string
 	decide := func(ctx context.Context, v *live.View) (change.Action, error) {
 		if loss != "" {
-			return confirmLoss(ctx, o, v, loss, timeout)
+			return confirmLoss(ctx, o, v, loss)
 		}
 		job, err := backups.JobOf(ctx, o, v)
 		if err != nil {
@@ -39,7 +38,7 @@ func newCreate(f factory.Factory) *cobra.Command {
 		action := change.Action{Write: func(ctx context.Context) error { return o.Create(ctx, job) }}
 		if wait {
 			action.Write = func(ctx context.Context) error {
-				_, err := backups.Run(ctx, o, v, job, timeout)
+				_, err := backups.Run(ctx, o, v, job)
 				return err
 			}
 		} else {
@@ -66,6 +65,6 @@ func newCreate(f factory.Factory) *cobra.Command {
 	command.Flags().BoolVar(&wait, "wait", false, "wait until the backup has ended")
 	command.Flags().StringVar(&loss, "confirm-loss", "",
 		"end the warning about the larger backup with this `ID`, and let retention delete it; implies --wait")
-	command.Flags().DurationVar(&timeout, "timeout", 0, "how long --wait waits, like 10m; 0 means no limit")
+	command.Flags().DurationVar(&o.Timeout, "timeout", 0, "how long --wait waits, like 10m; 0 means no limit")
 	return command
 }

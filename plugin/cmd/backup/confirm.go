@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"regexp"
-	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
 
@@ -19,7 +18,7 @@ var lossPattern = regexp.MustCompile(`^[0-9a-f]{8,64}$`)
 
 // confirmLoss with a backup. It always waits, because only the result shows whether there was a loss to confirm.
 func confirmLoss(
-	ctx context.Context, o *change.Options, v *live.View, id string, timeout time.Duration,
+	ctx context.Context, o *change.Options, v *live.View, id string,
 ) (change.Action, error) {
 	list := "kubectl chroma backup list " + backups.OwnerOf(v.Object).Arguments()
 	if !lossPattern.MatchString(id) {
@@ -31,7 +30,7 @@ func confirmLoss(
 		agent.Args = append(agent.Args, arguments.ConfirmLoss(id))
 	})
 	return change.Action{Write: func(ctx context.Context) error {
-		saved, err := backups.Run(ctx, o, v, job, timeout)
+		saved, err := backups.Run(ctx, o, v, job)
 		if saved == nil || err != nil {
 			return err
 		}

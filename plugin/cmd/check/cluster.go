@@ -1,6 +1,7 @@
 package check
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"slices"
@@ -46,11 +47,9 @@ func (c *checker) kubernetes(ctx context.Context) {
 	}{}
 	err := c.client.Call(ctx, http.MethodGet, "/version", nil, &info)
 	current, invalid := version.ParseGeneric(info.GitVersion)
-	switch {
+	switch err := cmp.Or(err, invalid); {
 	case err != nil:
 		c.addf(name, skipped, "%v", err)
-	case invalid != nil:
-		c.addf(name, skipped, "%v", invalid)
 	case current.LessThan(version.MustParseGeneric(needed)):
 		c.addf(name, failed, "%s is too old. Upgrade the cluster to %s or newer", info.GitVersion, needed)
 	default:

@@ -9,12 +9,12 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/util/retry"
 
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
 	"github.com/function-chroma/function-chroma/internal/cluster"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/plugin/change"
 )
 
@@ -75,10 +75,7 @@ func (e editor) write(ctx context.Context, secret *corev1.Secret, exists bool, w
 			data[key] = nil
 		}
 	}
-	object := &unstructured.Unstructured{Object: map[string]any{"data": data}}
-	object.SetGroupVersionKind(cluster.Secret())
-	object.SetNamespace(secret.Namespace)
-	object.SetName(secret.Name)
+	object := untyped.New(cluster.Secret(), secret.Namespace, secret.Name, map[string]any{"data": data})
 	object.SetResourceVersion(secret.ResourceVersion)
 	object.SetLabels(wanted.labels)
 	object.SetAnnotations(wanted.annotations)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/factory"
@@ -203,10 +204,7 @@ func applyImage(
 
 // intent is the only field that the plugin applies. The UID keeps it from changing another Chroma of the same name.
 func intent(of *unstructured.Unstructured, image string) *unstructured.Unstructured {
-	out := &unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{"image": image}}}
-	out.SetGroupVersionKind(of.GroupVersionKind())
-	out.SetNamespace(of.GetNamespace())
-	out.SetName(of.GetName())
+	out := untyped.New(of.GroupVersionKind(), of.GetNamespace(), of.GetName(), map[string]any{"spec": map[string]any{"image": image}})
 	out.SetUID(of.GetUID())
 	return out
 }

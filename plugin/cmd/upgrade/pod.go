@@ -5,11 +5,13 @@ import (
 	"fmt"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/decider/singlenode/objects"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
 
@@ -39,18 +41,11 @@ func newPod(running *unstructured.Unstructured, of, image string) *unstructured.
 	pod.SetNamespace(running.GetNamespace())
 	pod.SetName(running.GetName() + "-try")
 	pod.SetAnnotations(running.GetAnnotations())
-	labels := running.GetLabels()
-	if labels == nil {
-		labels = map[string]string{}
-	}
-	labels[chroma.LabelChroma] = of
-	pod.SetLabels(labels)
+	pod.SetLabels(labels.Merge(running.GetLabels(), labels.Set{chroma.LabelChroma: of}))
 	unstructured.RemoveNestedField(pod.Object, "spec", "nodeName")
 	unstructured.RemoveNestedField(pod.Object, "spec", "ephemeralContainers")
-	containers, _, _ := unstructured.NestedFieldNoCopy(pod.Object, "spec", "containers")
-	list, _ := containers.([]any)
-	for _, one := range list {
-		if container, ok := one.(map[string]any); ok && container["name"] == objects.Container {
+	for container := range untyped.Items(pod, "spec", "containers") {
+		if container["name"] == objects.Container {
 			container["image"] = image
 		}
 	}

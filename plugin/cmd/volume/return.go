@@ -256,7 +256,7 @@ func (c *comeback) backUp(ctx context.Context) error {
 	if err != nil {
 		return replace.NotLatest(c.view, err)
 	}
-	saved, err := backups.Run(ctx, &c.Options, c.view, object, c.Timeout)
+	saved, err := backups.Run(ctx, &c.Options, c.view, object)
 	if err != nil {
 		return replace.NotLatest(c.view, err)
 	}

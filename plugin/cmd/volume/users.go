@@ -1,6 +1,7 @@
 package volume
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -9,7 +10,9 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/shared/protocol"
 	"github.com/function-chroma/function-chroma/internal/cluster"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
 
@@ -62,25 +65,19 @@ func (u users) addPod(pod *unstructured.Unstructured) {
 	if phase := live.Text(pod, "status", "phase"); phase == "Succeeded" || phase == "Failed" {
 		return
 	}
-	volumes, _, _ := unstructured.NestedSlice(pod.Object, "spec", "volumes")
-	for _, volume := range volumes {
-		fields, _ := volume.(map[string]any)
-		if pvc, found, _ := unstructured.NestedString(fields, "persistentVolumeClaim", "claimName"); found {
+	for volume := range untyped.Items(pod, "spec", "volumes") {
+		if pvc, found, _ := unstructured.NestedString(volume, "persistentVolumeClaim", "claimName"); found {
 			u.add(pod.GetNamespace(), pvc, "Pod "+pod.GetName())
 		}
 	}
 }
 
 func (u users) addObject(object *unstructured.Unstructured) {
-	fields, _, _ := unstructured.NestedMap(object.Object, "spec", "forProvider", "manifest")
-	managed := &unstructured.Unstructured{Object: fields}
+	managed := protocol.Manifest(object)
 	if managed.GetKind() != cluster.PersistentVolumeClaim().Kind {
 		return
 	}
-	namespace, user := managed.GetNamespace(), object.GetName()
-	if namespace == "" {
-		namespace = object.GetNamespace()
-	}
+	namespace, user := cmp.Or(managed.GetNamespace(), object.GetNamespace()), object.GetName()
 	if namespace != object.GetNamespace() {
 		user = object.GetNamespace() + "/" + user
 	}

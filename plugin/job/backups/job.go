@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -30,7 +29,7 @@ func Create(ctx context.Context, o *change.Options, v *live.View) error {
 	if err != nil {
 		return err
 	}
-	_, err = Run(ctx, o, v, job, o.Timeout)
+	_, err = Run(ctx, o, v, job)
 	return err
 }
 
@@ -114,9 +113,9 @@ func NewJob(o *change.Options, from *batchv1.CronJob, edit func(*batchv1.Job)) *
 // Run a backup to its end, and print its contents. The Job of an incomplete backup fails, but has a result.
 // A dry run returns nil.
 func Run(
-	ctx context.Context, o *change.Options, of *live.View, job *unstructured.Unstructured, timeout time.Duration,
+	ctx context.Context, o *change.Options, of *live.View, job *unstructured.Unstructured,
 ) (*chroma.BackupStatus, error) {
-	return run(ctx, o, of, job, timeout, func(backup *chroma.BackupStatus) {
+	return run(ctx, o, of, job, func(backup *chroma.BackupStatus) {
 		if !WarnOfLoss(o.Streams.ErrOut, OwnerOf(of.Object), backup, o.Now()) {
 			warn(o, backup)
 		}
@@ -127,7 +126,7 @@ func Run(
 func RunBeforeRestore(
 	ctx context.Context, o *change.Options, of *live.View, job *unstructured.Unstructured,
 ) (*chroma.BackupStatus, error) {
-	return run(ctx, o, of, job, o.Timeout, func(backup *chroma.BackupStatus) { warn(o, backup) })
+	return run(ctx, o, of, job, func(backup *chroma.BackupStatus) { warn(o, backup) })
 }
 
 func warn(o *change.Options, backup *chroma.BackupStatus) {
@@ -137,13 +136,13 @@ func warn(o *change.Options, backup *chroma.BackupStatus) {
 }
 
 func run(
-	ctx context.Context, o *change.Options, of *live.View, object *unstructured.Unstructured, timeout time.Duration,
+	ctx context.Context, o *change.Options, of *live.View, object *unstructured.Unstructured,
 	printWarnings func(*chroma.BackupStatus),
 ) (*chroma.BackupStatus, error) {
 	if err := o.Create(ctx, object); err != nil || o.Dry() {
 		return nil, err
 	}
-	_, result, failure := Await(ctx, o, object, job.Limits{End: timeout}, "the backup")
+	_, result, failure := Await(ctx, o, object, job.Limits{End: o.Timeout}, "the backup")
 	backup := chroma.BackupStatus{}
 	err := json.Unmarshal([]byte(result), &backup)
 	if failure != nil && len(backup.IncompleteCollections()) == 0 {
