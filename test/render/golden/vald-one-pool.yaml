@@ -56,7 +56,7 @@ status:
   progress:
     completed: 1
     total: 3
-  specHash: e6e9517c89dbd743633069f7aa835cb2
+  specHash: 3aac1cbfd54c27e7858b43982558889c
 ---
 apiVersion: vald.vdaas.org/v1
 kind: ValdRelease

@@ -56,7 +56,7 @@ status:
   progress:
     completed: 1
     total: 3
-  specHash: d54c3875042a439b7a5dba735cafd03d
+  specHash: 529503e0d2c0d716e13825a6287ae9bd
 ---
 apiVersion: vald.vdaas.org/v1
 kind: ValdRelease
