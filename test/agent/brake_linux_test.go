@@ -286,11 +286,14 @@ func TestDropFillsNoVolume(t *testing.T) {
 	books, err := f.chroma.CreateCollection(t.Context(), client.Collection{Name: "books"})
 	must(t, err)
 	for first := 0; first < records; first += batch {
-		added := client.Records{IDs: numbered(first, batch)}
+		added := client.Records{IDs: numbered(100_000+first, batch)}
 		for i := range batch {
 			words := make([]string, 300)
 			for w := range words {
 				words[w] = strconv.FormatInt(random.Int64N(1<<24), 36)
+			}
+			if first == 0 { // The first records are no sample of the others.
+				words = words[:1]
 			}
 			added.Embeddings = append(added.Embeddings, vectorOf(first+i))
 			added.Documents = append(added.Documents, new(strings.Join(words, " ")))

@@ -25,15 +25,18 @@ type Weight struct{ Dropped, All float64 }
 
 // ReadWeight estimates it for the records of a Drop, and for all records, from a sample of each collection.
 func ReadWeight(ctx context.Context, db sqlite.Reader, drop Drop) (w Weight, err error) {
+	// Multiples of the golden ratio spread evenly between 0 and 1. So the sample has no bias, even if only the first records are small.
+	const spread = `(sample.id * 1327217885 % 2147483648) / 2147483648.0`
 	err = db.Each(ctx, func(row sqlite.Scanner) error { return row.Scan(&w.Dropped, &w.All) }, fmt.Sprintf(`WITH
-		living AS (SELECT s.id, d.tenant_id = ?1 AND d.name = ?2 AND ?3 IN ('', c.name) AS dropped
+		living AS MATERIALIZED (SELECT s.id, d.tenant_id = ?1 AND d.name = ?2 AND ?3 IN ('', c.name) AS dropped,
+				(SELECT count(*) FROM embeddings WHERE segment_id = s.id) AS records
 			FROM segments s JOIN collections c ON c.id = s.collection JOIN databases d ON d.id = c.database_id
 			WHERE s.scope = 'METADATA'),
-		weighed AS MATERIALIZED (SELECT dropped, (SELECT count(*) FROM embeddings WHERE segment_id = living.id) * (
+		weighed AS MATERIALIZED (SELECT dropped, records * (
 			SELECT avg(%[6]d + (SELECT total(%[1]d + %[2]d * (%[3]s + %[4]s)) FROM embedding_metadata WHERE id = sample.id))
-			FROM (SELECT id FROM embeddings WHERE segment_id = living.id LIMIT %[5]d) sample) AS weight FROM living)
+			FROM embeddings sample WHERE segment_id = living.id AND %[7]s * records < %[5]d) AS weight FROM living)
 		SELECT total(weight * dropped), total(weight) FROM weighed`,
-		perRow, perRowByte, bytesOf("key"), bytesOf("string_value"), sampledRows, perEntry/copies),
+		perRow, perRowByte, bytesOf("key"), bytesOf("string_value"), sampledRows, perEntry/copies, spread),
 		drop.Tenant, drop.Database, drop.Collection)
 	return w, err
 }

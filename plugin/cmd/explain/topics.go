@@ -58,7 +58,8 @@ func explainCode(code string) []explanation {
 		},
 		"507": {
 			"The write has failed, because the disk is full, a quota of the file system is used up, or the disk has returned an error. " +
-				"Writes return by themselves when the disk takes them again.", "#clients-get-507",
+				"Writes return by themselves when the disk takes them again. " +
+				"If only the deletion of a collection or a database fails, delete its records first.", "#clients-get-507",
 		},
 	}[code]
 	return []explanation{{
