@@ -23,7 +23,7 @@ func init() {
 		for _, variable := range flag.Annotations[flagVariable] {
 			fmt.Println(name, "is", "$"+variable)
 		}
-		for _, choice := range flag.Annotations[flagChoices] {
+		for _, choice := range flag.Annotations["choices"] {
 			fmt.Println(name, "value", choice)
 		}
 	})
