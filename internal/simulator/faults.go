@@ -17,6 +17,8 @@ import (
 
 // Faults are where tests disturb a cluster. See test/support/faults for the faults themselves.
 type Faults interface {
+	AgentFaults
+
 	// Run a task of a controller: now, later or never.
 	Run(task Task, run func())
 	// Requested is called before each write, and the function that it returns after it.
@@ -31,14 +33,18 @@ type Faults interface {
 	Container(pod, image string) ImageFault
 	// Lost says that the kubelet of a node does not answer.
 	Lost(node string) bool
+	// Counted is called for each watch event that the circuit breaker of a composite resource counts.
+	Counted(composite store.Key)
+}
+
+// AgentFaults play the init containers of the agent.
+type AgentFaults interface {
 	// Prepare plays that command of the agent on the volume of a Pod.
 	Prepare(volume *Volume, pod *unstructured.Unstructured, told arguments.Prepare) chroma.VolumeStatus
 	// Restore plays that command of the agent. It returns the exit code and the termination message.
 	Restore(volume *Volume, told arguments.Restore) (code int32, message string)
 	// Delay is the time that an init container with these PVCs and arguments needs beside its usual time.
 	Delay(pvcs, written []string) time.Duration
-	// Counted is called for each watch event that the circuit breaker of a composite resource counts.
-	Counted(composite store.Key)
 }
 
 // Informer reads objects.
