@@ -33,7 +33,7 @@ func TestFilesOfUsers(t *testing.T) {
 	const plain = head + "spec: {storage: {size: 1Gi}, " + memoryLimit + "}\n"
 	distributed := read("distributed-with-resources.yaml")
 	// kubectl get prints a Chroma and its objects without managed fields.
-	exported := regexp.MustCompile(`(?m)^  managedFields:\n(  [- ] .*\n)+`).ReplaceAllString(read("get-with-objects.yaml"), "")
+	exported := regexp.MustCompile(`(?m)^  managedFields:\n(  [- ] .*\n)+`).ReplaceAllString(read("../get-with-objects.yaml"), "")
 	cases := []struct {
 		command, stdin string
 		code           exit.Code
@@ -67,7 +67,7 @@ func TestFilesOfUsers(t *testing.T) {
 			command: "lint -f - -f ../render/inputs/pvc.yaml", stdin: head + "spec: {image: 'docker.io/chromadb/chroma:1.5.8', storage: {size: 10Gi}}\n",
 			code: exit.Refused, want: []string{"Downgrade"},
 		},
-		{command: "lint -f get-with-objects.yaml", want: []string{unlimited}},
+		{command: "lint -f ../get-with-objects.yaml", want: []string{unlimited}},
 		{command: "lint -f -", stdin: exported, want: []string{unlimited}},
 		{
 			command: "lint -f -", stdin: plain + "---\napiVersion: v1\nkind: Pod\nmetadata: {name: a}\nspec:\n---\napiVersion: v1\nkind: PersistentVolumeClaim\n" +
