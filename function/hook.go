@@ -14,8 +14,9 @@ import (
 
 // A Hook of the Helm chart runs in the image of the function, so that an installation needs no other image.
 type Hook struct {
-	Event, Values string
-	Timeout       time.Duration
+	Event   string        `enum:",takeover,install,delete" help:"Run a hook of the Helm chart instead of the server." hidden:""`
+	Values  string        `default:"{}"                    help:"Values of the chart, as JSON."                       hidden:""`
+	Timeout time.Duration `default:"4m"                    help:"How long the hook waits."                            hidden:""`
 }
 
 func (h Hook) run(ctx context.Context) error {

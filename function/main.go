@@ -21,6 +21,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/decider/distributed/checks"
 	"github.com/function-chroma/function-chroma/function/server"
 	"github.com/function-chroma/function-chroma/function/shared/workload"
+	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/image"
 	"github.com/function-chroma/function-chroma/internal/settings"
 )
@@ -128,7 +129,7 @@ func main() {
 	case err != nil:
 		fail(wrongUsage, err)
 	case cli.Help:
-		fmt.Fprint(os.Stdout, "A Crossplane composition function for Chroma and Vald.\n\nFlags:\n", cli.flags().FlagUsagesWrapped(screen))
+		fmt.Fprint(os.Stdout, "A Crossplane composition function for Chroma and Vald.\n\nFlags:\n", arguments.Flags(&cli).FlagUsagesWrapped(screen))
 	default:
 		if err := cli.Run(); err != nil {
 			fail(1, err)

@@ -22,6 +22,7 @@ import (
 const (
 	Required = "required" // The command needs the flag.
 	Choices  = "choices"  // All values that the flag takes.
+	Variable = "variable" // The environment variable that stands in for the flag.
 )
 
 // Flags binds the fields of the struct behind a pointer to flags, and gives the fields their defaults.
@@ -72,6 +73,11 @@ func bindAll(command any, withDefaults bool) *pflag.FlagSet {
 			flag.Usage += " Required."
 			_ = flags.SetAnnotation(name, Required, []string{"true"}) // The flag exists.
 		}
+		if has(tag, "env") {
+			flag.Usage += " ($" + tag.Get("env") + ")"
+			_ = flags.SetAnnotation(name, Variable, []string{tag.Get("env")})
+		}
+		flag.Hidden = has(tag, "hidden")
 		if has(tag, "enum") {
 			_ = flags.SetAnnotation(name, Choices, strings.Split(tag.Get("enum"), ","))
 		}
