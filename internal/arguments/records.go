@@ -106,10 +106,8 @@ type Copy struct {
 	Choice      Choice
 	OnlyMissing bool `help:"Overwrite no record."`
 	Delete      bool `help:"Delete the records that only the target has."`
-	// DeleteLast protects a Job that has to take its image from a running Pod, because the user may not read the Function.
-	DeleteLast bool `help:"No effect. An agent that would delete after a failure refuses this flag."`
-	DryRun     bool `help:"Only compare."`
-	Yes        bool `help:"Overwrite and delete. Without it, the command writes nothing if it would have to."`
+	DryRun      bool `help:"Only compare."`
+	Yes         bool `help:"Overwrite and delete. Without it, the command writes nothing if it would have to."`
 
 	Suspect            string   `help:"Why the source is suspect. The copy then only adds records."`
 	SuspectCollections []string `help:"Limit --suspect to this name." name:"suspect-collection"`

@@ -66,7 +66,7 @@ type Volume struct {
 	DeletedIndexMemory int64 `json:"deletedIndexMemory,omitempty"`
 	// Largest collections by their memory, at most MostCollections. Nil: there are none, or the agent is older than this field.
 	Largest []Collection `json:"largest,omitempty"`
-	// OpenFilesLimit is how many files the server may open. 0: the agent has not seen its process, or is too old.
+	// OpenFilesLimit is how many files the server may open. 0: the agent has not seen its process.
 	OpenFilesLimit int64 `json:"openFilesLimit,omitempty"`
 	// HistorySince is the first second that a backup could restore now. Zero: the log has no history.
 	HistorySince time.Time `json:"historySince,omitzero"`

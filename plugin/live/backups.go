@@ -29,7 +29,7 @@ func (b Backups) WhyUnproven(backup *chroma.BackupStatus) string {
 	case backup.Message != "":
 		return "its agent has reported no proof. status.backup.message can have the cause"
 	}
-	return "its agent is too old to read it back, or spec.backup.skipReadBack was set"
+	return "it was made without a read-back"
 }
 
 // Reported returns the backup with an ID from the status, or nil.

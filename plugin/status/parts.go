@@ -90,8 +90,7 @@ func componentsOf(of *chroma.Chroma, version chart.Version) []v1.Component {
 	out := make([]v1.Component, 0, len(components))
 	for _, component := range components {
 		for _, status := range of.Status.Components {
-			// The first release stored the names of the spec.
-			if status.Name == component.Workload || status.Name == component.Name {
+			if isStatusOf(status, component) {
 				out = append(out, v1.Component{
 					Name: component.Name, Tier: tierName(component.Tier), Wanted: status.Replicas, Ready: status.Ready, Members: status.Members,
 				})
@@ -143,16 +142,14 @@ func clustersOf(v *live.View) []v1.Cluster {
 	return out
 }
 
-// releaseOf a delivery: its ValdRelease, or the Object that creates the ValdRelease in another cluster. The status of the
-// first release names no ProviderConfig, and only a switch needs it to tell two Objects apart.
+// releaseOf a delivery: its ValdRelease, or the Object that creates the ValdRelease in another cluster.
 func releaseOf(v *live.View, of valdv1.Delivery, switching bool) string {
 	for _, object := range v.Observed {
 		name := live.Text(object, "spec", "forProvider", "manifest", "metadata", "name")
 		if object.GetKind() == valdv1.KindValdRelease {
 			name = object.GetName()
 		}
-		if name == vald.ReleaseName(v.Namespace(), of.Cluster) &&
-			(!switching && of.ProviderConfig == "" || live.Text(object, "spec", "providerConfigRef", "name") == of.ProviderConfig) {
+		if name == vald.ReleaseName(v.Namespace(), of.Cluster) && delivers(live.Text(object, "spec", "providerConfigRef", "name"), of, switching) {
 			return object.GetKind() + " " + object.GetName()
 		}
 	}

@@ -125,7 +125,7 @@ func (p printer) volumeLines(volume *v1.Volume, pvc *v1.PVC) {
 	p.openFiles(*volume)
 }
 
-// space that new data can really use. An older agent reports only the free space of the file system.
+// space that new data can really use. In a format without the brake, only the free space of the file system is known.
 func (p printer) space(volume v1.Volume, pvc *v1.PVC) {
 	text := words.Size(volume.Size-volume.Free) + " used, "
 	switch {
@@ -157,7 +157,7 @@ func sharesDisk(volume v1.Volume, pvc *v1.PVC) bool {
 	return err == nil && volume.Size/2 > capacity.Value()
 }
 
-// history in the log. An older agent says nothing about it.
+// history in the log.
 func (p printer) history(volume v1.Volume) {
 	switch since := volume.HistorySince; {
 	case since != "" && volume.HistoryShortened:

@@ -183,7 +183,7 @@ type Volume struct {
 	Free int64 `json:"free"`
 	// The unused space inside the database, in bytes. Records and the log use it first, but an index cannot use it.
 	FreePages int64 `json:"freePages,omitempty"`
-	// The space that new data may still take before the server refuses it, in bytes. Missing if the agent is too old to tell.
+	// The space that new data may still take before the server refuses it, in bytes. Missing if the agent cannot tell.
 	Room *int64 `json:"room,omitempty"`
 	// The number of collections.
 	Collections int64 `json:"collections"`
@@ -213,13 +213,13 @@ type Volume struct {
 	HistoryShortened bool `json:"historyShortened,omitempty"`
 	// Why the agent does not compact the log. Without historySince, this is also why there is no history.
 	NotCompacted string `json:"notCompacted,omitempty"`
-	// What kubectl chroma compact would do. Missing if the agent cannot compact the volume, or is too old to tell.
+	// What kubectl chroma compact would do. Missing if the agent cannot compact the volume.
 	Compact *CompactEstimate `json:"compact,omitempty"`
 	// An estimate of the memory that the server needs for all indexes, in bytes. The server itself needs about 100 MB more.
 	IndexMemory int64 `json:"indexMemory,omitempty"`
 	// The part of indexMemory for deleted collections, in bytes. A restart frees it.
 	DeletedIndexMemory int64 `json:"deletedIndexMemory,omitempty"`
-	// Up to ten collections that need the most memory. Missing with onlyTotals, or if the agent is too old to tell.
+	// Up to ten collections that need the most memory. Missing with onlyTotals.
 	Largest []CollectionSize `json:"largest,omitempty"`
 	// The memory limit of the server's container, in bytes. Missing if it has none.
 	MemoryLimit int64 `json:"memoryLimit,omitempty"`

@@ -29,7 +29,7 @@ const (
 const whatRemains = "Earlier backups keep the deleted data until spec.backup.keep removes them, " +
 	"and in a versioned bucket until their old versions expire. The free blocks of the disk are not overwritten."
 
-// whyNotCompact says why a restart would compact nothing. Nil: it would, or the agent is too old to tell.
+// whyNotCompact says why a restart would compact nothing. Nil: no obstacle is known.
 func whyNotCompact(v *live.View, volume report.Volume) error {
 	refuse := func(why string) error {
 		return exit.Errorf(exit.Refused, "cannot compact %s, so nothing was changed. %s", change.Name(v.Object), why)
@@ -77,8 +77,7 @@ func enlarge(v *live.View, volume report.Volume, needed int64) string {
 
 // explainCompact says what the user gains and loses.
 func explainCompact(v *live.View, volume report.Volume, removeFolders bool) string {
-	lines := []string{"The agent is too old to give an estimate, so the freed space, the downtime and the folders *.damaged and lost-* are unknown. " +
-		"The restart brings the agent of the installed function."}
+	lines := []string{"The agent gives no estimate, so the freed space, the downtime and the folders *.damaged and lost-* are unknown."}
 	var folders []string
 	var downtime time.Duration
 	if estimate := volume.Compact; estimate != nil {

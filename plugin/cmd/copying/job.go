@@ -95,8 +95,7 @@ func (o *options) job(ctx context.Context, namespace string) (*unstructured.Unst
 	suspicion := o.engine().Suspicion
 	command := &arguments.Copy{
 		Choice: o.choice.Choice, OnlyMissing: o.onlyMissing, Delete: o.deleteSurplus, DryRun: o.compareOnly, Yes: o.Yes,
-		DeleteLast: o.deleteSurplus && o.Yes && !o.compareOnly,
-		Suspect:    suspicion.Cause, SuspectCollections: suspicion.Collections,
+		Suspect: suspicion.Cause, SuspectCollections: suspicion.Collections,
 	}
 	reach := o.chromaJob
 	if o.source.vald != nil {

@@ -57,8 +57,8 @@ func (o *options) distributed(ctx context.Context, v *live.View) error {
 	return o.say("%s is deleted. The data in Postgres and the bucket is kept.", change.Name(v.Object))
 }
 
-// objectsGone waits for the deletion of the Objects that hold the MemberLists: provider-kubernetes cannot
-// delete those of an earlier function once their namespace is being deleted. It returns the Objects that it saw last.
+// objectsGone waits for the deletion of the Objects that hold the MemberLists: provider-kubernetes may fail to
+// delete them once their namespace is being deleted. It returns the Objects that it saw last.
 func (o *options) objectsGone(ctx context.Context, v *live.View) ([]*unstructured.Unstructured, error) {
 	var objects []*unstructured.Unstructured
 	left := []string{"unknown"}

@@ -185,10 +185,6 @@ func (a agent) count(ctx context.Context, query route.Query) ([]report.Activity,
 		return rows, nil
 	case ctx.Err() != nil:
 		return nil, exit.Errorf(exit.Error, "interrupted")
-	case refusal.Code == http.StatusNotFound:
-		return nil, exit.Errorf(exit.Unhealthy,
-			"the agent of %s is too old to keep a history. The next Pod gets the agent of the installed function: kubectl chroma restart %s",
-			change.Name(v.Pod), change.Arguments(v.Object))
 	case refusal.Code == http.StatusUnauthorized:
 		return nil, fmt.Errorf("the agent of %s refuses the token from Secret %s. If the Secret has just changed, try again in a minute",
 			change.Name(v.Pod), live.AccessOf(v.Pod).Tokens)

@@ -158,7 +158,7 @@ func (r *rewind) backUp(ctx context.Context, v *live.View) (*chroma.BackupStatus
 	r.notef("no backup has this time yet, so %s is backed up first", change.Name(v.Object))
 	begin := r.at.Add(2 * time.Second) // One is for the clock of the node.
 	if last := v.Chroma.Status.Backup; last != nil && !backups.HasTimes(last) {
-		begin = begin.Add(coverage.Margin) // The Pod can still have an older agent.
+		begin = begin.Add(coverage.Margin) // A backup without times covers only what was written well before it.
 	}
 	if passed := time.Now().Add(begin.Sub(r.Now())); !r.Dry() {
 		if err := r.Wait(ctx, r.Timeout, "the time "+coverage.Text(begin), func(context.Context) (bool, error) { return time.Now().After(passed), nil }); err != nil {

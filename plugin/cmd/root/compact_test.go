@@ -84,9 +84,9 @@ func TestCompact(t *testing.T) {
 			Reason: "The copy of the database cannot use free pages.", Args: args("--yes"), Code: exit.Refused, Want: `"size":"13Gi"`,
 			Before: estimated(func(s *fixture.Server) { s.Agent.Free, s.Agent.FreePages, s.Agent.Compact.Needs = 1<<30, 5<<30, 3<<30 }),
 		},
-		"OlderAgent": {
-			Reason: "The next Pod has a newer agent.",
-			Before: running(chroma.ProductChroma, "1.5.9"), Args: args("--yes"), Writes: 1, Want: "too old to give an estimate",
+		"NoEstimate": {
+			Reason: "The next Pod can still compact the volume.",
+			Before: running(chroma.ProductChroma, "1.5.9"), Args: args("--yes"), Writes: 1, Want: "gives no estimate",
 		},
 		"VecturaDB": {
 			Reason: "No agent would compact it.", Before: running(chroma.ProductVecturaDB, "1.0.0"), Args: args("--yes"), Code: exit.Refused, Want: "VecturaDB 1.0.0",

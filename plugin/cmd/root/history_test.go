@@ -150,10 +150,6 @@ func TestHistory(t *testing.T) {
 			Args:   args(), Fault: lines(`{"end":{"error":"too many intervals have writes"}}`), Code: exit.Error, Want: "too many intervals",
 		},
 		"Silent": {Reason: "The agent sends nothing.", Args: args("--request-timeout", "3s"), Fault: fixture.Hang("/proxy/history"), Code: exit.TimedOut},
-		"OlderAgent": {
-			Reason: "The agent lacks the route.",
-			Before: func(*fixture.Server) {}, Args: args(), Fault: answeringHistory(http.NotFound), Code: exit.Unhealthy, Want: "is too old",
-		},
 		"NoHistory": {
 			Reason: "The agent says why.", Before: func(s *fixture.Server) { s.Agent.NotCompacted = "The agent does not keep the log." }, Args: args(),
 			Code: exit.Unhealthy, Want: "has no history. The agent does not keep the log.",

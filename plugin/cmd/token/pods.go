@@ -39,7 +39,7 @@ func statusOf(err error) int {
 	return answer.Code
 }
 
-// accepts says whether the proxy in a Pod knows a token. Not every server has the route, and earlier agents close it to read-only tokens.
+// accepts says whether the proxy in a Pod knows a token. Only 401 says that it does not: a server can lack the route, or refuse it.
 func (k keyring) accepts(ctx context.Context, pod *unstructured.Unstructured, token string) (bool, error) {
 	switch err := k.call(ctx, pod, token, http.MethodGet, "/auth/identity", nil); statusOf(err) {
 	case http.StatusOK, http.StatusForbidden, http.StatusNotFound:
