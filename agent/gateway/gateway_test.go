@@ -42,7 +42,7 @@ func tokens(t *testing.T) *proxy.Tokens {
 	t.Helper()
 	folder := t.TempDir()
 	mounted.Secret(t, folder, map[string]string{"app": "valid", "reader.app": "reader"})
-	return proxy.NewTokens(folder, "", func(err error) { t.Error(err) })
+	return proxy.NewTokens(folder, "", "", func(err error) { t.Error(err) })
 }
 
 func start(t *testing.T, address string, timeout time.Duration) started {

@@ -45,7 +45,7 @@ func startChroma(t *testing.T, version string) chroma {
 	whole, limited := t.TempDir(), t.TempDir()
 	mounted.Secret(t, whole, map[string]string{"app": "valid"})
 	mounted.Secret(t, limited, map[string]string{"shop": "{token: limited, tenant: default_tenant}"})
-	known := proxy.NewTokens(whole, limited, func(err error) { t.Error(err) })
+	known := proxy.NewTokens(whole, limited, "", func(err error) { t.Error(err) })
 	owners := func(_ context.Context, _ string, found func(id, tenant, database string)) error {
 		found(items.ID, "default_tenant", "default_database")
 		return nil

@@ -35,7 +35,7 @@ func TestFrontendOwners(t *testing.T) {
 	whole, limited := t.TempDir(), t.TempDir()
 	mounted.Secret(t, whole, map[string]string{"admin": "admin"})
 	mounted.Secret(t, limited, map[string]string{"shop": "{token: shop, tenant: acme}"})
-	tokens := proxy.NewTokens(whole, limited, func(err error) { t.Error(err) })
+	tokens := proxy.NewTokens(whole, limited, "", func(err error) { t.Error(err) })
 	handler := proxy.NewForFrontend(&url.URL{Scheme: "http", Host: frontend.Listener.Addr().String()}, tokens)
 	listener, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	if err != nil {

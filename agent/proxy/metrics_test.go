@@ -31,7 +31,7 @@ func TestNamesOfLimitedClientsNeedAToken(t *testing.T) {
 	whole, limited := t.TempDir(), t.TempDir()
 	mounted.Secret(t, whole, map[string]string{"app": "one"})
 	mounted.Secret(t, limited, map[string]string{"acme": "{token: two, tenant: acme}", "initech": "{token: three, tenant: initech}"})
-	tokens, metrics := NewTokens(whole, limited, nil), NewRequestMetrics()
+	tokens, metrics := NewTokens(whole, limited, "", nil), NewRequestMetrics()
 	proxy := Authenticate(tokens, http.NotFoundHandler(), metrics.Observe)
 	for _, sent := range [][2]string{{"one", "add"}, {"one", "query"}, {"two", "add"}, {"three", "add"}, {"wrong", "query"}} {
 		path := "/api/v2/tenants/acme/databases/shop/collections/c1/" + sent[1]

@@ -68,7 +68,7 @@ func BenchmarkOwner(b *testing.B) {
 	whole, limited := b.TempDir(), b.TempDir()
 	mounted.Secret(b, whole, nil)
 	mounted.Secret(b, limited, entries)
-	tokens, header := NewTokens(whole, limited, nil), withToken("token-500")
+	tokens, header := NewTokens(whole, limited, "", nil), withToken("token-500")
 	known, find := newOwners(), func(_ context.Context, _ string, found func(id, tenant, database string)) error {
 		for i := range paths {
 			id := fmt.Sprintf("%036d", i)

@@ -43,7 +43,7 @@ func playProvisioning(s *shared) {
 		"late":    "{token: late, tenant: late, database: shop}",
 		"wrong":   "{token: wrong, tenant: wrong, database: -shop}",
 		"crowd":   "{token: crowd, tenant: crowd, database: shop}",
-	}), func(err error) { s.Error(err) })
+	}), "", func(err error) { s.Error(err) })
 	listener := httptest.NewUnstartedServer(nil).Listener
 	go Server{}.Serve(s.Context(), listener, New(target, Node{Tokens: tokens}))
 	send := func(client string, p place, header ...string) (got answer) {

@@ -292,4 +292,4 @@ func TestLogHasNoToken(t *testing.T) {
 	}
 }
 
-func tokensIn(folder string) *Tokens { return NewTokens(folder, "", func(error) {}) }
+func tokensIn(folder string) *Tokens { return NewTokens(folder, "", "", func(error) {}) }

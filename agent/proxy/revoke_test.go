@@ -22,7 +22,7 @@ func TestRevokedTokenStaysRefused(t *testing.T) {
 	} {
 		folder := t.TempDir()
 		mounted.Secret(t, folder, map[string]string{"other": "two"}) // The token has not arrived yet.
-		tokens := NewTokens(folder, "", func(err error) { t.Error(err) })
+		tokens := NewTokens(folder, "", "", func(err error) { t.Error(err) })
 		next := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusOK) })
 		send := func(to http.Handler, header http.Header) (isRefused bool) {
 			request := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/api/v2/auth/identity", nil)

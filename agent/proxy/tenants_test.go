@@ -78,7 +78,7 @@ func newShared(t *testing.T, version string) *shared {
 		"database-reader": "{token: database-reader, tenant: acme corp, database: shop, readOnly: true}",
 		"early":           "{token: early, tenant: acme corp, database: planned}",
 		"invalid":         "{token: invalid, tenant: acme corp, databse: shop}",
-	}), func(error) {})
+	}), "", func(error) {})
 	owners := func(ctx context.Context, id string, found func(id, tenant, database string)) error {
 		return chromadb.Owners(ctx, folder, id, found)
 	}

@@ -17,30 +17,37 @@ import (
 // authorization is the other header in which Chroma's clients send a token.
 const authorization = "Authorization"
 
-// Tokens in two mounted Secrets.
+// Tokens in mounted Secrets.
 type Tokens struct {
 	files *reloaded[tokenSet]
 	// revoked has the hashes of tokens that are refused although a Secret may have them.
 	revoked *sync.Map
 }
 
-// NewTokens reads the folders with the tokens for the whole server, and with the limited ones, when they change. The second can be empty.
-// It logs each entry that it does not accept.
-func NewTokens(wholeFolder, limitedFolder string, log func(error)) *Tokens {
-	whole, limited, last := mountedSecret{folder: wholeFolder}, mountedSecret{folder: limitedFolder}, tokenSet{}
-	revoked := &sync.Map{}
+// NewTokens reads the folders with the user's tokens for the whole server, with the limited ones, and with the issued ones, when they change.
+// It logs each entry that it does not accept. Without any folder it returns nil: the server needs no token.
+func NewTokens(wholeFolder, limitedFolder, issuedFolder string, log func(error)) *Tokens {
+	if wholeFolder+limitedFolder+issuedFolder == "" {
+		return nil
+	}
+	whole, limited, issued := mountedSecret{folder: wholeFolder}, mountedSecret{folder: limitedFolder}, mountedSecret{folder: issuedFolder}
+	last, revoked := tokenSet{}, &sync.Map{}
 	return &Tokens{revoked: revoked, files: newReloaded(func() (tokenSet, error) {
 		// A token that is in both Secrets is limited. So if one cannot be read, the other does not change either.
 		nextLimited, limitedChanged, err := limited.updated()
 		if err != nil {
 			return tokenSet{}, err
 		}
-		nextWhole, wholeChanged, err := whole.updated()
-		if err != nil || !wholeChanged && !limitedChanged {
+		nextIssued, issuedChanged, err := issued.updated()
+		if err != nil {
 			return last, err
 		}
-		whole, limited = nextWhole, nextLimited
-		next := newTokenSet(token.Clients(whole.data, limited.data))
+		nextWhole, wholeChanged, err := whole.updated()
+		if err != nil || !wholeChanged && !limitedChanged && !issuedChanged {
+			return last, err
+		}
+		whole, limited, issued = nextWhole, nextLimited, nextIssued
+		next := newTokenSet(token.Clients(whole.data, limited.data, token.IssuedClients(issued.data)...))
 		for _, problem := range next.problems {
 			if !slices.Contains(last.problems, problem) {
 				log(fmt.Errorf("cannot accept %s", problem))

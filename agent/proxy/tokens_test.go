@@ -21,7 +21,7 @@ func TestTokensFollowTheSecrets(t *testing.T) {
 	mounted.Secret(t, whole, map[string]string{"app": "one"})
 	mounted.Secret(t, limited, nil)
 	var logged []string
-	tokens := NewTokens(whole, limited, func(err error) { logged = append(logged, err.Error()) })
+	tokens := NewTokens(whole, limited, "", func(err error) { logged = append(logged, err.Error()) })
 	for _, step := range []struct {
 		name   string
 		change func()
@@ -83,7 +83,7 @@ func TestNamesNeedATokenForTheWholeServer(t *testing.T) {
 		"Limited":            {shared, "limited", want{true, 401}},
 		"DerivedFromLimited": {shared, history.Token("limited"), want{true, 401}},
 	} {
-		tokens, response := NewTokens(whole, test.limited, func(error) {}), httptest.NewRecorder()
+		tokens, response := NewTokens(whole, test.limited, "", func(error) {}), httptest.NewRecorder()
 		request := &http.Request{Header: withToken(test.token)}
 		ProtectNames(tokens, "the history", http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})).ServeHTTP(response, request)
 		if diff := cmp.Diff(test.want, want{tokens.HidesNames(request.Header), response.Code}); diff != "" {

@@ -80,10 +80,13 @@ spec:
               Chroma have no effect there, and the condition FieldsIgnored lists them.
             properties:
               access:
-                description: Access lets only clients with a token reach the server.
-                  Without it, everyone who can reach the Service can read and change
-                  the data.
+                description: Access says who can use the server. Without tokens, everyone
+                  who can reach the Service can read and change the data.
                 properties:
+                  allowAnonymous:
+                    description: AllowAnonymous opens a server that has required tokens.
+                      Every client that can connect can then read and delete the data.
+                    type: boolean
                   allowFrom:
                     description: |-
                       AllowFrom are the peers of a NetworkPolicy, like podSelector: {matchLabels: {app: api}}. Only they can reach the port for clients, if the
@@ -229,6 +232,61 @@ spec:
                         or an ipBlock, like podSelector: {matchLabels: {app: api}}'
                       rule: self.all(peer, has(peer.podSelector) || has(peer.namespaceSelector)
                         || has(peer.ipBlock))
+                  clients:
+                    description: |-
+                      Clients each get a random token, in a Secret <name>-client-<client> that also has the address of the server. Removing an entry
+                      revokes its token for ever. The first list restarts the server. Later changes take effect within about a minute, without a restart.
+                      After you have removed the list, the server still requires tokens, until you set allowAnonymous.
+                    items:
+                      description: A Client of the server, for which the function
+                        issues a token.
+                      properties:
+                        database:
+                          description: Database limits the token to this database
+                            of the tenant, or of default_tenant. The first request
+                            creates both, if the client can write.
+                          maxLength: 128
+                          type: string
+                          x-kubernetes-validations:
+                          - message: the name needs at least 3 characters, without
+                              slashes, control characters, or spaces at its ends
+                            rule: size(self) >= 3 && self == self.trim() && !self.matches(r'[/\x5c\p{Cc}]')
+                        name:
+                          description: Name of the client in logs and metrics, and
+                            the end of the name of its Secret.
+                          maxLength: 40
+                          type: string
+                          x-kubernetes-validations:
+                          - message: name must have only lowercase letters, digits
+                              and hyphens, and begin and end with a letter or digit
+                            rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                        readOnly:
+                          description: ReadOnly keeps the client from changing anything.
+                          type: boolean
+                        rotation:
+                          description: Rotation replaces the token whenever this number
+                            changes. An earlier number gives another new token. Then
+                            restart the application.
+                          format: int32
+                          minimum: 0
+                          type: integer
+                        tenant:
+                          description: Tenant limits the token to this tenant. Without
+                            a tenant and a database, the token opens the whole server.
+                          maxLength: 128
+                          type: string
+                          x-kubernetes-validations:
+                          - message: the name needs at least 3 characters, without
+                              slashes, control characters, or spaces at its ends
+                            rule: size(self) >= 3 && self == self.trim() && !self.matches(r'[/\x5c\p{Cc}]')
+                      required:
+                      - name
+                      type: object
+                    maxItems: 100
+                    type: array
+                    x-kubernetes-list-map-keys:
+                    - name
+                    x-kubernetes-list-type: map
                   limitedTokensSecret:
                     description: |-
                       LimitedTokensSecret has the tokens for one tenant or database: the key is the client's name, the value is YAML with token, tenant,
@@ -262,7 +320,7 @@ spec:
                     type: object
                   tokensSecret:
                     description: |-
-                      TokensSecret has a token for each client: the key is the client's name, the value its token. A client whose name begins with
+                      TokensSecret has tokens that you manage: the key is the client's name, the value its token. A client whose name begins with
                       reader. cannot change anything. Changes take effect within about a minute, without a restart.
                     properties:
                       name:
@@ -276,15 +334,34 @@ spec:
                     required:
                     - name
                     type: object
-                required:
-                - tokensSecret
                 type: object
                 x-kubernetes-validations:
+                - message: 'access has no known field: check their spelling, or require
+                    tokens with clients: [{name: app}]'
+                  optionalOldSelf: true
+                  rule: oldSelf.hasValue() || has(self.clients) || has(self.tokensSecret)
+                    || has(self.tlsSecret) || has(self.allowFrom) || has(self.allowAnonymous)
+                - fieldPath: .tokensSecret
+                  message: 'without tokensSecret, the server would need no token:
+                    keep it, list clients, or set allowAnonymous: true'
+                  reason: FieldValueRequired
+                  rule: '!has(oldSelf.tokensSecret) || has(self.tokensSecret) || has(self.clients)
+                    || has(self.allowAnonymous) && self.allowAnonymous'
+                - fieldPath: .allowAnonymous
+                  message: 'with allowAnonymous, no token is checked: remove it, or
+                    remove clients and tokensSecret'
+                  reason: FieldValueForbidden
+                  rule: '!has(self.allowAnonymous) || !self.allowAnonymous || !has(self.clients)
+                    && !has(self.tokensSecret)'
+                - fieldPath: .limitedTokensSecret
+                  message: 'limitedTokensSecret alone requires no token: also set
+                    clients, which can be [], or tokensSecret'
+                  rule: '!has(self.limitedTokensSecret) || has(self.clients) || has(self.tokensSecret)'
                 - fieldPath: .limitedTokensSecret
                   message: 'limitedTokensSecret must be another Secret than tokensSecret,
                     whose tokens open the whole server: choose another name'
-                  rule: '!has(self.limitedTokensSecret) || self.limitedTokensSecret.name
-                    != self.tokensSecret.name'
+                  rule: '!has(self.limitedTokensSecret) || !has(self.tokensSecret)
+                    || self.limitedTokensSecret.name != self.tokensSecret.name'
               affinity:
                 description: Affinity of the Pod. The Pods of backups get its nodeAffinity.
                 properties:
@@ -7041,6 +7118,11 @@ spec:
                 - snapshot
                 - time
                 type: object
+              issuedTokensSecret:
+                description: IssuedTokensSecret has the tokens of spec.access.clients
+                  for the server. While it is set, the server requires tokens, even
+                  without that list.
+                type: string
               lastCleanup:
                 description: LastCleanup is when the function last restarted the server
                   to free what deleted data held. It stays for ten minutes.

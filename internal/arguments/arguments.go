@@ -58,13 +58,14 @@ type Watch struct {
 	Address string `default:":8001" help:"Address at which to answer the plugin."`
 	Backups string `default:":8003" help:"Address at which to answer backups."`
 	Server  string `default:"http://localhost:8000" help:"URL of the server."`
-	// Tokens is empty if the server is open to everyone.
+	// Without a folder with tokens, the server needs none.
 	Tokens      string `help:"Folder with the tokens of clients."`
 	Certificate string `help:"Folder with the certificate of the proxy. Without it, the proxy does not use TLS."`
 	// History is a pointer, because a user can choose 0.
 	History *time.Duration `help:"How long the log keeps old states. Default: 48h."`
 	// LimitedTokens have a Secret of their own, so that nothing mistakes them for tokens of the whole server.
 	LimitedTokens string `help:"Folder with the tokens for one tenant or database."`
+	IssuedTokens  string `help:"Folder with the tokens that the function has issued."`
 	Continuous    bool   `help:"Serve a continuous backup. The history then lasts at least an hour."`
 	ExactSearch   bool   `help:"Answer a search in the proxy if its filter has few matches."`
 }
@@ -80,9 +81,10 @@ func (*Report) name() string { return CommandReport }
 type Gateway struct {
 	Server      string         `help:"URL of the server." required:""`
 	HoldTimeout *time.Duration `help:"How long a request waits for the server. Default: 60s."`
-	// Tokens is empty if the server is open to everyone.
+	// Without a folder with tokens, the server needs none.
 	Tokens        string `help:"Folder with the tokens of clients. The gateway holds only requests with a valid token."`
 	LimitedTokens string `help:"Folder with the tokens for one tenant or database."`
+	IssuedTokens  string `help:"Folder with the tokens that the function has issued."`
 	Certificate   string `help:"Folder with the certificate that the gateway and the server share. Without it, neither uses TLS."`
 	Distributed   bool   `help:"The server is distributed Chroma: also hold requests while its log restarts, and refuse records that it cannot index."`
 }
@@ -101,8 +103,9 @@ func (*Gateway) name() string { return CommandGateway }
 // Proxy checks the tokens in front of a frontend of distributed Chroma.
 type Proxy struct {
 	Server        string `help:"URL of the frontend." required:""`
-	Tokens        string `help:"Folder with the tokens of clients." required:""`
+	Tokens        string `help:"Folder with the tokens of clients."`
 	LimitedTokens string `help:"Folder with the tokens for one tenant or database."`
+	IssuedTokens  string `help:"Folder with the tokens that the function has issued."`
 	Certificate   string `help:"Folder with the certificate. Without it, the proxy does not use TLS."`
 }
 

@@ -55,7 +55,7 @@ func (s Scope) String() string {
 	return fmt.Sprintf("tenant %q, database %q", s.Tenant, s.Database)
 }
 
-// A Client is one key of a Secret.
+// A Client is one key of a Secret, or one entry of spec.access.clients.
 type Client struct {
 	Scope
 
@@ -64,6 +64,8 @@ type Client struct {
 	ReadOnly bool
 	// InLimitedSecret is also true if the value is too wrong to have a scope.
 	InLimitedSecret bool
+	// Issued says that the function has issued the token.
+	Issued bool
 	// Problem says why the proxy does not accept this entry, and never has a token. Empty: the proxy accepts it.
 	Problem string
 }
@@ -76,9 +78,10 @@ const (
 	fieldReadOnly = "readOnly"
 )
 
-// Clients in the data of both Secrets, sorted by name. Of the entries with the same token, the proxy accepts at most one.
-func Clients(whole, limited map[string][]byte) []Client {
-	clients := make([]Client, 0, len(whole)+len(limited))
+// Clients in the data of both Secrets of the user, and those with issued tokens, sorted by name. Of the entries with the same token, the proxy
+// accepts at most one.
+func Clients(whole, limited map[string][]byte, issued ...Client) []Client {
+	clients := make([]Client, 0, len(whole)+len(issued)+len(limited))
 	for _, name := range slices.Sorted(maps.Keys(whole)) {
 		client := Client{Name: name, Token: strings.TrimSpace(string(whole[name])), ReadOnly: strings.HasPrefix(name, v1alpha1.ReaderPrefix)}
 		if client.Token == "" {
@@ -88,6 +91,7 @@ func Clients(whole, limited map[string][]byte) []Client {
 		}
 		clients = append(clients, client)
 	}
+	clients = append(clients, issued...)
 	for _, name := range slices.Sorted(maps.Keys(limited)) {
 		clients = append(clients, parseLimited(name, limited[name]))
 	}
@@ -107,9 +111,9 @@ func refuseDuplicates(clients []Client) {
 	for _, same := range byToken {
 		chosen := same[0]
 		for _, client := range same[1:] {
-			if client.InLimitedSecret && chosen.InLimitedSecret { // Neither scope is certainly the narrower one.
+			if client.hasScope() && chosen.hasScope() { // Neither scope is certainly the narrower one.
 				chosen.Problem = cmp.Or(chosen.Problem, sameToken(client))
-			} else if client.InLimitedSecret || !chosen.ReadOnly {
+			} else if client.hasScope() || !chosen.ReadOnly {
 				chosen = client
 			}
 		}
@@ -121,6 +125,9 @@ func refuseDuplicates(clients []Client) {
 		}
 	}
 }
+
+// hasScope also counts a scope that is too wrong to read.
+func (c Client) hasScope() bool { return c.InLimitedSecret || c.Limited() }
 
 func sameToken(other *Client) string { return "the client " + other.Name + " has the same token" }
 
@@ -199,9 +206,12 @@ func (c Client) Value() []byte {
 
 // Administrator is the client whose token the plugin and the Jobs use. It is for the whole server, and can change data if any such client can.
 func Administrator(clients []Client) (Client, bool) {
-	usable := slices.DeleteFunc(slices.Clone(clients), func(c Client) bool { return c.InLimitedSecret || c.Problem != "" })
+	usable := slices.DeleteFunc(slices.Clone(clients), func(c Client) bool { return c.hasScope() || c.Problem != "" })
 	if len(usable) == 0 {
 		return Client{}, false
+	}
+	if at := slices.IndexFunc(usable, func(c Client) bool { return c.Issued && c.Name == KeyAdministrator }); at >= 0 {
+		return usable[at], true
 	}
 	return usable[max(0, slices.IndexFunc(usable, func(c Client) bool { return !c.ReadOnly }))], true
 }

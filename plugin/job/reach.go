@@ -26,7 +26,7 @@ func Endpoint(of *chroma.Chroma) string {
 
 // Reach a Chroma in the namespace of the Job, with its own Secrets. The prefix tells two servers apart.
 func (t *Transfer) Reach(prefix string, server *chroma.Chroma) arguments.Chroma {
-	return backup.ReachChroma(t.Pod, t.Container, prefix, Endpoint(server), server.Spec.Access)
+	return backup.ReachChroma(t.Pod, t.Container, prefix, server.Name, Endpoint(server), server.EffectiveAccess())
 }
 
 // WarnOfPolicies that can keep the Job from some addresses.

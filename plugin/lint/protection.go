@@ -20,7 +20,8 @@ import (
 // exposed warns of a Service that can be reached from outside the cluster, if clients need no token.
 func exposed(of subject) []manifest.Problem {
 	kind := corev1.ServiceType(untyped.Text(of.Unstructured, "spec", "service", "type"))
-	if kind != corev1.ServiceTypeLoadBalancer && kind != corev1.ServiceTypeNodePort || untyped.At[any](of.Unstructured, "spec", "access") != nil {
+	access := as[chroma.Access](untyped.At[map[string]any](of.Unstructured, "spec", "access"))
+	if kind != corev1.ServiceTypeLoadBalancer && kind != corev1.ServiceTypeNodePort || access.RequiresTokens() {
 		return nil
 	}
 	return []manifest.Problem{{Field: "spec.service.type", Warning: true, Message: "everyone who reaches this " + string(kind) +

@@ -31,7 +31,7 @@ func useOf(secret subject) secretUse {
 		}
 		fields := untyped.At[map[string]any](of.Unstructured, "spec", "access")
 		switch access, name := as[chroma.Access](fields), secret.GetName(); {
-		case name == access.LimitedTokensSecretName(of.GetName()) && fields == nil:
+		case name == access.LimitedTokensSecretName(of.GetName()) && !access.RequiresTokens():
 			use = max(use, withoutAccess)
 		case name == access.LimitedTokensSecretName(of.GetName()):
 			use = forLimitedTokens

@@ -1,6 +1,7 @@
 package live
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -16,11 +17,13 @@ import (
 
 // An Access is how clients reach the server in a Pod. The spec can already have another one.
 type Access struct {
-	// Tokens is the Secret with the tokens. Empty: the server is open to everyone.
+	// Tokens is the user's Secret with the tokens for the whole server. It can be empty.
 	Tokens string
 	// LimitedTokens is the Secret with the tokens for one tenant or database. Empty: the server accepts no such token.
 	LimitedTokens string
-	TLS           bool
+	// IssuedTokens is the Secret with the tokens of spec.access.clients. It can be empty.
+	IssuedTokens string
+	TLS          bool
 }
 
 // AccessOf a Pod.
@@ -32,12 +35,20 @@ func AccessOf(pod *unstructured.Unstructured) Access {
 			out.Tokens, _, _ = unstructured.NestedString(volume, "secret", "secretName")
 		case access.VolumeLimitedTokens:
 			out.LimitedTokens, _, _ = unstructured.NestedString(volume, "secret", "secretName")
+		case access.VolumeIssuedTokens:
+			out.IssuedTokens, _, _ = unstructured.NestedString(volume, "secret", "secretName")
 		case access.VolumeCertificate:
 			out.TLS = true
 		}
 	}
 	return out
 }
+
+// RequiresTokens says whether each request needs a token.
+func (a Access) RequiresTokens() bool { return a.Administrators() != "" }
+
+// Administrators is the Secret that has a token for the whole server. Empty: the server needs no token.
+func (a Access) Administrators() string { return cmp.Or(a.IssuedTokens, a.Tokens) }
 
 // Scheme of the server's URL.
 func (a Access) Scheme() string {
@@ -58,7 +69,7 @@ func AuthorizeHistory(ctx context.Context, client *cluster.Client, pod *unstruct
 }
 
 func authorize(ctx context.Context, client *cluster.Client, pod *unstructured.Unstructured, derive func(token string) string) (*cluster.Client, error) {
-	if AccessOf(pod).Tokens == "" {
+	if !AccessOf(pod).RequiresTokens() {
 		return client, nil
 	}
 	_, token, err := Token(ctx, client, pod)
@@ -78,5 +89,5 @@ func Token(ctx context.Context, client *cluster.Client, pod *unstructured.Unstru
 	case err != nil:
 		return "", "", fmt.Errorf("cannot read a token: %w", err)
 	}
-	return "", "", fmt.Errorf("cannot find a token in Secret %s", secrets.Tokens)
+	return "", "", fmt.Errorf("cannot find a token in Secret %s", secrets.Administrators())
 }

@@ -33,7 +33,8 @@ func (v *View) ReadVolume(ctx context.Context, client *cluster.Client) {
 		v.note(err)
 	}
 	if volume != nil && volume.OnlyTotals {
-		v.note(fmt.Errorf("the agent shows only totals: the names of collections need a token for the whole server, from Secret %s", AccessOf(v.Pod).Tokens))
+		v.note(fmt.Errorf("the agent shows only totals: the names of collections need a token for the whole server, from Secret %s",
+			AccessOf(v.Pod).Administrators()))
 	}
 	v.Volume = volume
 }

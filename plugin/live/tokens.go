@@ -1,6 +1,7 @@
 package live
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -28,19 +29,23 @@ func SecretData(ctx context.Context, client *cluster.Client, namespace, name str
 	return secret.Data, nil
 }
 
-// Clients in both Secrets. If only the Secret with the limited tokens cannot be read, the other clients come with the error.
+// Clients in all Secrets. If only some Secrets cannot be read, the other clients come with the error.
 func (a Access) Clients(ctx context.Context, client *cluster.Client, namespace string) ([]token.Client, error) {
-	whole, err := SecretData(ctx, client, namespace, a.Tokens)
-	if err != nil {
+	whole, wholeErr := SecretData(ctx, client, namespace, a.Tokens)
+	issued, issuedErr := SecretData(ctx, client, namespace, a.IssuedTokens)
+	if err := cmp.Or(wholeErr, issuedErr); err != nil && whole == nil && issued == nil {
 		return nil, err
 	}
 	limited, err := SecretData(ctx, client, namespace, a.LimitedTokens)
-	return token.Clients(whole, limited), err
+	return token.Clients(whole, limited, token.IssuedClients(issued)...), cmp.Or(wholeErr, issuedErr, err)
 }
 
 // SecretOf a client.
 func (a Access) SecretOf(client token.Client) string {
-	if client.InLimitedSecret {
+	switch {
+	case client.Issued:
+		return a.IssuedTokens
+	case client.InLimitedSecret:
 		return a.LimitedTokens
 	}
 	return a.Tokens

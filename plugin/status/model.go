@@ -164,7 +164,7 @@ func chromaPart(v *live.View, out *v1.Status) {
 func accessOf(v *live.View) string {
 	access := live.AccessOf(v.Pod)
 	switch {
-	case access.Tokens == "":
+	case !access.RequiresTokens():
 		return "open to everyone who can reach the Service"
 	case slices.ContainsFunc(v.Clients, func(c token.Client) bool { return c.InLimitedSecret }):
 		return "only clients with a token in Secret " + access.Tokens + " or " + access.LimitedTokens

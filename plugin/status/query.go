@@ -61,7 +61,7 @@ func (q Query) Read(ctx context.Context) (Model, error) {
 
 // needsFrontend says whether the status of a distributed Chroma has parts that only a frontend shows.
 func needsFrontend(v *live.View) bool {
-	return v.Distributed() && (v.Chroma.Spec.Access != nil || v.Chroma.Spec.Gateway != nil || len(v.Chroma.Status.StalledCollections) > 0)
+	return v.Distributed() && (v.Chroma.EffectiveAccess() != nil || v.Chroma.Spec.Gateway != nil || len(v.Chroma.Status.StalledCollections) > 0)
 }
 
 // absent adds to the error that a ValdOperatorRelease has the name, if one does.

@@ -49,9 +49,7 @@ func (g Gateway) Run(ctx context.Context, out io.Writer) error {
 		Server: server, HoldTimeout: ptr.Deref(g.HoldTimeout, v1alpha1.DefaultHoldTimeout),
 		Certificate: g.Certificate, Log: logger, Distributed: g.Distributed, Backlog: backlog,
 		Origins: strings.Fields(os.Getenv(arguments.VariableOrigins)),
-	}
-	if g.Tokens != "" {
-		options.Tokens = proxy.NewTokens(g.Tokens, g.LimitedTokens, log)
+		Tokens:  proxy.NewTokens(g.Tokens, g.LimitedTokens, g.IssuedTokens, log),
 	}
 	clients, err := (&net.ListenConfig{}).Listen(ctx, "tcp", g.Proxy)
 	if err != nil {

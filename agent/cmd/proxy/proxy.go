@@ -41,7 +41,7 @@ func (p Proxy) Run(ctx context.Context, out io.Writer) error {
 		return fmt.Errorf("cannot serve clients: %w", err)
 	}
 	log := func(err error) { fmt.Fprintln(out, err) }
-	tokens := proxy.NewTokens(p.Tokens, p.LimitedTokens, log)
+	tokens := proxy.NewTokens(p.Tokens, p.LimitedTokens, p.IssuedTokens, log)
 	requests, routes := proxy.NewRequestMetrics(), http.NewServeMux()
 	routes.Handle("GET "+report.PathMetrics, requests.Handler(tokens))
 	routes.Handle("GET "+v1alpha1.GatewayReadyPath, healthOf(frontend))

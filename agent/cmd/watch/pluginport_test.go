@@ -31,7 +31,7 @@ func TestNamesOfCollectionsNeedAToken(t *testing.T) {
 	}
 	for _, failure := range []error{nil, errors.New("NAME")} {
 		w := sidecarWith(Watch{})
-		w.tokens, w.volume = proxy.NewTokens(tokens, limited, nil), &described{read: func() (report.Volume, error) { return found, failure }}
+		w.tokens, w.volume = proxy.NewTokens(tokens, limited, "", nil), &described{read: func() (report.Volume, error) { return found, failure }}
 		for _, test := range []struct {
 			path, token string
 			names       int

@@ -25,7 +25,7 @@ func TestTenantsNeedForwardedPortAndToken(t *testing.T) {
 	folder, wholeTokens, limitedTokens := t.TempDir(), t.TempDir(), t.TempDir()
 	must(t, os.WriteFile(filepath.Join(wholeTokens, "app"), []byte(token), 0o600),
 		os.WriteFile(filepath.Join(limitedTokens, "shop"), []byte(`{"token":"`+limited+`","tenant":"acme"}`), 0o600))
-	tokens := proxy.NewTokens(wholeTokens, limitedTokens, func(err error) { t.Error(err) })
+	tokens := proxy.NewTokens(wholeTokens, limitedTokens, "", func(err error) { t.Error(err) })
 	running := server.Start(t, server.Require(t, version), server.Options{Volume: folder})
 	must(t, client.New(running.URL).Call(t.Context(), http.MethodPost, "/tenants", map[string]string{"name": "acme"}, nil))
 	for name, tc := range map[string]struct {

@@ -139,9 +139,7 @@ func (s *sidecar) run(ctx context.Context, out io.Writer, log func(error)) (err 
 	defer clients.Wait()
 	serving, endServing := context.WithCancel(ctx)
 	defer endServing()
-	if s.Tokens != "" {
-		s.tokens = proxy.NewTokens(s.Tokens, s.LimitedTokens, log)
-	}
+	s.tokens = proxy.NewTokens(s.Tokens, s.LimitedTokens, s.IssuedTokens, log)
 	room := s.newRoomMaker(log)
 	if err := s.serveClients(serving, out, room, &clients); err != nil {
 		return err // Nobody can reach the server until the agent runs again.

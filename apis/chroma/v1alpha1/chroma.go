@@ -193,7 +193,7 @@ type ChromaSpec struct {
 	// +kubebuilder:validation:MaxLength=253
 	PriorityClassName string `json:"priorityClassName,omitempty"`
 
-	// Access lets only clients with a token reach the server. Without it, everyone who can reach the Service can read and change the data.
+	// Access says who can use the server. Without tokens, everyone who can reach the Service can read and change the data.
 	// +optional
 	Access *Access `json:"access,omitempty"`
 

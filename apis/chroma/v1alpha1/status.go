@@ -82,6 +82,9 @@ type ChromaStatus struct {
 	// Endpoint for clients. It begins with https if the Pod of the server uses TLS.
 	// +optional
 	Endpoint string `json:"endpoint,omitempty"`
+	// IssuedTokensSecret has the tokens of spec.access.clients for the server. While it is set, the server requires tokens, even without that list.
+	// +optional
+	IssuedTokensSecret string `json:"issuedTokensSecret,omitempty"`
 	// Pod that runs the server.
 	// +optional
 	Pod string `json:"pod,omitempty"`

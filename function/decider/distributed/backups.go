@@ -47,7 +47,7 @@ func (s system) serverForBackups() backup.Server {
 	default:
 		server.Image = frontend.imageOf(chart.FrontendWorkload)
 		server.API = &backup.API{
-			Chroma: s.endpoint(), Access: s.servedAccess(),
+			Name: s.Name, Chroma: s.endpoint(), Access: s.servedAccess(),
 			Postgres: s.values.Postgres.URL(), PostgresSecret: s.values.Postgres.Secret,
 			PostgresCA: s.values.Postgres.CASecret, Backlog: backlogOf(s.values),
 			CompactorMemory: memoryOf(s.values, chart.CompactionService),

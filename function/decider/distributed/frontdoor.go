@@ -66,7 +66,7 @@ func (w world) servedAccess() *v1alpha1.Access {
 	if frontend, exists := w.workloads[chart.Frontend]; exists {
 		return access.Of(&corev1.Pod{Spec: frontend.Spec.Template.Spec})
 	}
-	return w.chroma.Spec.Access
+	return w.chroma.Spec.Access.OfProxy()
 }
 
 func (f frontDoor) policyTable() feature.Table {
@@ -165,7 +165,7 @@ func routeToGateway(resources []protocol.Resource, name string, routing gateway.
 // proxy returns the proxy that the spec wants, or says why there can be none. A frontend keeps the image of its agent
 // while the function does not know its own.
 func (w world) proxy() (*chart.Proxy, finding.Finding) {
-	if w.chroma.Spec.Access == nil {
+	if w.chroma.Spec.Access.OfProxy() == nil {
 		return nil, finding.Finding{}
 	}
 	proxy := &chart.Proxy{Access: *w.chroma.Spec.Access, Agent: w.Settings.Agent, Security: w.Settings.Security}

@@ -86,7 +86,11 @@ func (s system) secretsFinding(pod corev1.Pod) finding.Finding {
 	if secrets == nil || !waits || pod.DeletionTimestamp != nil || s.Now.Sub(pod.CreationTimestamp.Time) < mountTime {
 		return finding.Finding{}
 	}
-	return finding.New(finding.AccessNeedsSecrets, finding.Facts{"pod": pod.Name, "tokens-secret": secrets.TokensSecret.Name})
+	facts := finding.Facts{"pod": pod.Name}
+	if name := secrets.TokensSecret.Name; name != "" {
+		facts["tokens-secret"] = name
+	}
+	return finding.New(finding.AccessNeedsSecrets, facts)
 }
 
 // podStays names a Pod that should be gone. A StatefulSet creates no other in its place before, and a restart of the work

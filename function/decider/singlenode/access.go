@@ -11,14 +11,17 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
-// With spec.access, the agent's proxy checks the tokens of clients. So the function starts no server without the agent.
+// The agent's proxy checks the tokens of clients, and serves TLS. So the function starts no such server without the agent.
+
+// needsProxy says whether the spec has tokens or TLS.
+func (w world) needsProxy() bool { return w.chroma.Spec.Access.OfProxy() != nil }
 
 // withoutAccess says why a new Pod could not control the access. None: it could, or need not.
 func (w world) withoutAccess() finding.Finding {
 	agent, failed := w.settings.Agent, w.memory.refusals.agent
 	known := w.answered(workload.AgentQuestions(agent))
 	switch {
-	case w.chroma.Spec.Access == nil:
+	case !w.needsProxy():
 		return finding.Finding{}
 	case agent.Disabled:
 		return finding.New(finding.AccessNeedsAgent, nil)
@@ -41,7 +44,7 @@ func (w world) withoutAccess() finding.Finding {
 
 // accessState says what keeps a Pod with access control from starting. None: nothing does.
 func (w world) accessState() finding.Finding {
-	if w.chroma.Spec.Access == nil || protocol.Ended(w.pod.Pod) || w.pod.refusedByAgent() {
+	if !w.needsProxy() || protocol.Ended(w.pod.Pod) || w.pod.refusedByAgent() {
 		return finding.Finding{}
 	}
 	if failure := w.pod.agentFailure(w.filling, w.Now); failure != "" {
@@ -55,7 +58,7 @@ func (w world) servedAccess() *chroma.Access {
 	if w.pod != nil {
 		return access.Of(w.pod.Pod)
 	}
-	return w.chroma.Spec.Access
+	return w.chroma.Spec.Access.OfProxy()
 }
 
 // endpoint for clients.

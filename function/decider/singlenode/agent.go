@@ -195,7 +195,7 @@ func (w world) agentTrouble() string {
 }
 
 // needsAgent says whether a server without the agent would be open to everyone, or lack its data.
-func (w world) needsAgent() bool { return w.chroma.Spec.Access != nil || w.restoreNeedsAgent() }
+func (w world) needsAgent() bool { return w.needsProxy() || w.restoreNeedsAgent() }
 
 // agentFailure says why the agent keeps the server from starting. Empty: it does not.
 func (p *serverPod) agentFailure(filling filling, now time.Time) string {

@@ -28,7 +28,7 @@ const (
 // tries returns the sizes in their order. A policy that the function cannot read can refuse a higher limit, or a third
 // container. But a refusal can also be temporary, and a Pod keeps its size for life. So the best size gets two tries.
 func (w world) tries() []try {
-	if w.chroma.Spec.Access != nil {
+	if w.needsProxy() {
 		return []try{tryBest, tryBest, trySmallest, tryBestWithoutReport, tryNeeded}
 	}
 	return []try{tryBest, tryBest, trySmallest, tryNeeded}
@@ -68,7 +68,7 @@ func (a assessment) affordedSizes(next versioning.Candidate, needed agentPlan) (
 	smallest = fitting[len(fitting)-1]
 	for _, agent := range fitting {
 		// A quota for a Chroma with tokens has always had to include the largest proxy, so it takes no room from others.
-		if a.chroma.Spec.Access != nil ||
+		if a.needsProxy() ||
 			a.rules.Affords(templateOf(agent), templateOf(smallest), a.pod.object(), awaited...) {
 			return agent, smallest
 		}

@@ -104,7 +104,7 @@ func (d decision) serverForContinuous() continuous.Server {
 // targetOfRestore has the function's own agent: that of a running Pod can have another version.
 func (d decision) targetOfRestore() restore.Target {
 	server := backup.Server{
-		Spec: workload.NodesOf(*d.blueprint.spec), API: &backup.API{Chroma: d.endpoint(), Access: d.servedAccess()},
+		Spec: workload.NodesOf(*d.blueprint.spec), API: &backup.API{Name: d.chroma.GetName(), Chroma: d.endpoint(), Access: d.servedAccess()},
 	}
 	for _, secret := range d.blueprint.spec.ImagePullSecrets {
 		server.PullSecrets = append(server.PullSecrets, corev1.LocalObjectReference{Name: secret.Name})

@@ -55,6 +55,7 @@ func exceptions() map[string]exception {
 		"storage.keepLog": atNextStart, "storage.tuning": atNextStart,
 
 		"access.tokensSecret.name": staysClosed, "access.limitedTokensSecret.name": staysClosed, "access.tlsSecret.name": staysClosed,
+		"access.clients": staysClosed, "access.allowAnonymous": {why: "it only ends the effect of a removed list of clients"},
 		"backup.repositorySecret.name": staysBackedUp,
 	}
 }

@@ -103,7 +103,9 @@ func (w world) missing(spec *chroma.ChromaSpec, questions map[string]reconcile.R
 		ask(askAccount, "spec.serviceAccountName", local("ServiceAccount", string(account)))
 	}
 	if access := spec.Access; access != nil {
-		ask(reconcile.AskTokens, "spec.access.tokensSecret", local("Secret", access.TokensSecret.Name))
+		if access.TokensSecret.Name != "" {
+			ask(reconcile.AskTokens, "spec.access.tokensSecret", local("Secret", access.TokensSecret.Name))
+		}
 		if access.TLSSecret != nil {
 			ask(reconcile.AskCertificate, "spec.access.tlsSecret", local("Secret", access.TLSSecret.Name))
 		}

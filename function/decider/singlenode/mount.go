@@ -43,18 +43,7 @@ func (p *serverPod) mountQuestions(now time.Time) map[string]reconcile.Requireme
 	if !awaits || now.Sub(since) <= secretsTime {
 		return nil
 	}
-	secrets := access.Of(p.Pod)
-	if secrets == nil {
-		return nil
-	}
-	secret := func(name string) reconcile.Requirement {
-		return reconcile.Requirement{APIVersion: "v1", Kind: "Secret", Namespace: p.Namespace, Name: name}
-	}
-	questions := map[string]reconcile.Requirement{reconcile.AskPodTokens: secret(secrets.TokensSecret.Name)}
-	if secrets.TLSSecret != nil {
-		questions[reconcile.AskPodCertificate] = secret(secrets.TLSSecret.Name)
-	}
-	return questions
+	return access.Questions(access.Of(p.Pod), p.Namespace, reconcile.AskPodTokens, reconcile.AskPodCertificate)
 }
 
 // mountState says that a Pod lacks a Secret, or has waited too long for its volumes. None: neither is known.

@@ -201,10 +201,10 @@ func (a assessment) replace() podPlan {
 	// has to know which image opens the volume, and a webhook may name its mirror only in new Pods.
 	asked := a.pod.sentImage()
 	other := a.versions.Record.Attempt.Pending() && asked != next.Image
-	inPlace := other && !a.pod.hasAgent() && a.chroma.Spec.Access == nil && asked == a.pod.serverImage()
+	inPlace := other && !a.pod.hasAgent() && !a.needsProxy() && asked == a.pod.serverImage()
 	if !inPlace {
 		plan.questions = admission.Questions(a.chroma.GetNamespace())
-		if a.chroma.Spec.Access != nil {
+		if a.needsProxy() {
 			maps.Copy(plan.questions, a.askForAgent())
 		}
 		plan.blocked = finding.First(a.missing(a.blueprint.spec, plan.questions), a.withoutAccess(), a.predictedRefusal())
@@ -314,7 +314,7 @@ func (a assessment) newPod(plan podPlan) *applycorev1.PodApplyConfiguration {
 	if a.chroma.Spec.Backup != nil {
 		pod = objects.WithBackup(pod, a.chroma.Spec.Backup.RepositorySecret)
 	}
-	if a.chroma.Spec.Access != nil {
+	if a.needsProxy() {
 		pod = objects.WithAccess(pod, *a.chroma.Spec.Access)
 	}
 	if a.blueprint.spec.ExactSearch {

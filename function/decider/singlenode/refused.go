@@ -23,7 +23,7 @@ func (a assessment) predictedRefusal() finding.Finding {
 		return finding.New(finding.Observing, nil)
 	}
 	plan := podPlan{next: &a.versions.Desired}
-	if a.chroma.Spec.Access != nil { // Otherwise the rules may refuse the agent: the server can start without it.
+	if a.needsProxy() { // Otherwise the rules may refuse the agent: the server can start without it.
 		plan.agent = a.agent()
 	}
 	refusal := a.judgePod(plan)

@@ -13,9 +13,9 @@ import (
 func TestPodReachesTwoChromasWithoutTheirKeys(t *testing.T) {
 	pod, container := applycorev1.PodSpec(), applycorev1.Container()
 	got := []arguments.Chroma{
-		ReachChroma(pod, container, "open-", "http://open", nil),
-		ReachChroma(pod, container, "source-", "http://a", &chroma.Access{TokensSecret: chroma.SecretReference{Name: "a"}}),
-		ReachChroma(pod, container, "target-", "https://b", &chroma.Access{
+		ReachChroma(pod, container, "open-", "demo", "http://open", nil),
+		ReachChroma(pod, container, "source-", "demo", "http://a", &chroma.Access{TokensSecret: chroma.SecretReference{Name: "a"}}),
+		ReachChroma(pod, container, "target-", "demo", "https://b", &chroma.Access{
 			TokensSecret: chroma.SecretReference{Name: "b"}, TLSSecret: &chroma.SecretReference{Name: "b-tls"},
 		}),
 	}

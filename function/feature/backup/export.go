@@ -15,9 +15,9 @@ import (
 
 // An API is how a backup reads a distributed Chroma or a Vald.
 type API struct {
-	// Chroma is the URL for clients, and Access what the server checks. Nil: it is open to everyone.
-	Chroma string
-	Access *chroma.Access
+	// Chroma is the URL for clients of the Chroma with this Name, and Access what the server checks. It can be nil.
+	Name, Chroma string
+	Access       *chroma.Access
 	// Postgres is the URL of the database with the tenants. PostgresSecret has the keys username and password.
 	Postgres, PostgresSecret string
 	// PostgresCA is the Secret with a private authority. Empty: none.
@@ -55,7 +55,7 @@ func (s Server) WithAgent(agent settings.Agent, answers map[string]reconcile.Fou
 func (b Backups) export(job workload.AgentJob, server Server) {
 	api := server.API
 	command := arguments.Export{
-		Chroma: ReachChroma(job.Pod, job.Container, "", api.Chroma, api.Access), Vald: api.Vald,
+		Chroma: ReachChroma(job.Pod, job.Container, "", api.Name, api.Chroma, api.Access), Vald: api.Vald,
 		Postgres: api.ReachPostgres(job),
 		Folder:   workload.JobFolder, UID: string(b.UID), Namespace: b.Namespace, Name: b.Name,
 		Product: string(server.Product), Image: server.Image, Keep: b.keep(),

@@ -150,21 +150,7 @@ func (g Gateway) Questions(state protocol.State) map[string]reconcile.Requiremen
 }
 
 func (g Gateway) secretQuestions() map[string]reconcile.Requirement {
-	if g.Access == nil {
-		return nil
-	}
-	secret := reconcile.Requirement{
-		APIVersion: "v1",
-		Kind:       "Secret",
-		Namespace:  g.Namespace,
-		Name:       g.Access.TokensSecret.Name,
-	}
-	questions := map[string]reconcile.Requirement{reconcile.AskGatewayTokens: secret}
-	if g.Access.TLSSecret != nil {
-		secret.Name = g.Access.TLSSecret.Name
-		questions[reconcile.AskGatewayCertificate] = secret
-	}
-	return questions
+	return access.Questions(g.Access, g.Namespace, reconcile.AskGatewayTokens, reconcile.AskGatewayCertificate)
 }
 
 // readsPods says whether the Pods can explain why a rollout or a removal has not ended.
@@ -216,13 +202,13 @@ func (g Gateway) hasOtherAccess() bool {
 }
 
 // secretNames returns the names of all Secrets of an access. Without access, they are empty.
-func (g Gateway) secretNames(of *chroma.Access) [3]string {
+func (g Gateway) secretNames(of *chroma.Access) [4]string {
 	if of == nil {
-		return [3]string{}
+		return [4]string{}
 	}
-	return [3]string{
-		of.TokensSecret.Name,
-		of.LimitedTokensSecretName(g.Name),
-		ptr.Deref(of.TLSSecret, chroma.SecretReference{}).Name,
+	names := [4]string{of.TokensSecret.Name, of.LimitedTokensSecretName(g.Name), ptr.Deref(of.TLSSecret, chroma.SecretReference{}).Name}
+	if of.IssuesTokens() {
+		names[3] = chroma.IssuedTokensSecretName(g.Name)
 	}
+	return names
 }

@@ -120,7 +120,7 @@ func (d Deployment) Template() *applycorev1.PodTemplateSpecApplyConfiguration {
 	server := fmt.Sprintf("%s://%s.%s.svc:%d", scheme, chroma.ServerServiceName(d.Name), d.Namespace, workload.Port)
 	container.WithArgs(arguments.Write(&arguments.Gateway{
 		Server: server, HoldTimeout: &hold, Distributed: d.Distributed,
-		Tokens: folders.Tokens, LimitedTokens: folders.LimitedTokens, Certificate: folders.Certificate,
+		Tokens: folders.Tokens, LimitedTokens: folders.LimitedTokens, IssuedTokens: folders.IssuedTokens, Certificate: folders.Certificate,
 	})...)
 	if d.Backlog > 0 {
 		container.WithEnv(applycorev1.EnvVar().WithName(arguments.VariableBacklog).WithValue(strconv.Itoa(d.Backlog)))

@@ -75,7 +75,7 @@ func (r Restore) template(target Target) *applycorev1.PodTemplateSpecApplyConfig
 			host := fmt.Sprintf("%s.%s.svc:%d", chroma.RestoreName(r.Object.Name), r.Object.Namespace, workload.Port)
 			url = access.URL("http://"+host, api.Access)
 		}
-		command.Chroma, command.Vald = backup.ReachChroma(job.Pod, job.Container, "", url, api.Access), api.Vald
+		command.Chroma, command.Vald = backup.ReachChroma(job.Pod, job.Container, "", api.Name, url, api.Access), api.Vald
 		command.Compactors = arguments.Compactors{Backlog: api.Backlog, Memory: api.CompactorMemory}
 		if command.Created != nil {
 			command.Postgres = api.ReachPostgres(job)

@@ -81,7 +81,7 @@ func (s *side) toPod(ctx context.Context, config *chromaapi.Config, transport *h
 	access := live.AccessOf(pod)
 	config.Backlog = distributed.Backlog(s.view.Chroma.Spec)
 	config.CompactorMemory = distributed.CompactorMemory(s.view.Chroma.Spec)
-	if config.Token == "" && access.Tokens != "" {
+	if config.Token == "" && access.RequiresTokens() {
 		if _, config.Token, err = live.Token(ctx, s.cluster, pod); err != nil {
 			return fmt.Errorf("%w. You can also give a token with --%s or %s", err, s.flag(flagTokenFile), s.variable())
 		}

@@ -147,8 +147,8 @@ func (s *side) mount(t *job.Transfer) (server arguments.Chroma) {
 		server.Server = s.url.String()
 	} else {
 		of := s.view.Chroma.DeepCopy()
-		if of.Spec.Access != nil && s.token.isSet() {
-			of.Spec.Access.TokensSecret.Name = "" // The Job gets only the user's token.
+		if access := of.EffectiveAccess(); access != nil && s.token.isSet() { // The Job gets only the user's token.
+			of.Spec.Access = &chroma.Access{TLSSecret: access.TLSSecret, AllowAnonymous: true}
 		}
 		server = t.Reach(s.role+"-", of)
 	}

@@ -187,7 +187,7 @@ func (a agent) count(ctx context.Context, query route.Query) ([]report.Activity,
 		return nil, exit.Errorf(exit.Error, "interrupted")
 	case refusal.Code == http.StatusUnauthorized:
 		return nil, fmt.Errorf("the agent of %s refuses the token from Secret %s. If the Secret has just changed, try again in a minute",
-			change.Name(v.Pod), live.AccessOf(v.Pod).Tokens)
+			change.Name(v.Pod), live.AccessOf(v.Pod).Administrators())
 	}
 	return nil, fmt.Errorf("the agent of %s cannot count the writes: %w", change.Name(v.Pod), err)
 }

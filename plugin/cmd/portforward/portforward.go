@@ -74,7 +74,7 @@ func (o *options) run(ctx context.Context, argument string) error {
 		return err
 	}
 	o.warnOfRestore(object, fmt.Sprintf("kubectl chroma status %s -n %s", object.GetName(), object.GetNamespace()))
-	if access := live.AccessOf(pod); access.Tokens != "" {
+	if access := live.AccessOf(pod); access.RequiresTokens() || access.TLS {
 		o.explain(ctx, client, pod, access)
 	}
 	return o.forward(ctx, client, pod, serverPort)
@@ -112,10 +112,14 @@ func (o *options) forward(ctx context.Context, client *cluster.Client, pod *unst
 // explain how to connect to a server with access control.
 func (o *options) explain(ctx context.Context, client *cluster.Client, pod *unstructured.Unstructured, access live.Access) {
 	out := o.factory.Streams.ErrOut
-	fmt.Fprintf(out, "Connect with %s, and send a token of Secret %s.", access.Scheme(), access.Tokens)
+	if access.RequiresTokens() {
+		fmt.Fprintf(out, "Connect with %s, and send a token of Secret %s.", access.Scheme(), access.Administrators())
+	} else {
+		fmt.Fprintf(out, "Connect with %s.", access.Scheme())
+	}
 	if key, _, err := live.Token(ctx, client, pod); err == nil {
 		path := finding.Quote("jsonpath={.data." + strings.ReplaceAll(key, ".", `\.`) + "}")
-		fmt.Fprintf(out, " To read the token of %s:\n  kubectl get secret %s -n %s -o %s | base64 -d", key, access.Tokens, pod.GetNamespace(), path)
+		fmt.Fprintf(out, " To read the token of %s:\n  kubectl get secret %s -n %s -o %s | base64 -d", key, access.Administrators(), pod.GetNamespace(), path)
 	}
 	fmt.Fprintln(out)
 	if access.TLS {

@@ -287,7 +287,7 @@ func settingsOf(of *unstructured.Unstructured) map[string]any {
 		delete(spec, field)
 	}
 	// The default name of this Secret has the name of the Chroma, so the copy would look for another one.
-	if fields, protected := spec["access"].(map[string]any); protected {
+	if fields, protected := spec["access"].(map[string]any); protected && reconcile.Convert[chroma.Access](fields).RequiresTokens() {
 		if secret := reconcile.Convert[chroma.Access](fields).LimitedTokensSecretName(of.GetName()); secret != "" {
 			fields["limitedTokensSecret"] = map[string]any{"name": secret}
 		}

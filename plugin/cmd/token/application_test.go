@@ -122,7 +122,7 @@ func runPod(t *testing.T, s *fixture.Server, program server.Program) (port strin
 		t.Fatal(err)
 	}
 	handler := proxy.New(address, proxy.Node{
-		Tokens: proxy.NewTokens(folders[whole], folders[limited], func(err error) { t.Log(err) }),
+		Tokens: proxy.NewTokens(folders[whole], folders[limited], "", func(err error) { t.Log(err) }),
 		Owners: func(ctx context.Context, id string, found func(id, tenant, database string)) error {
 			return chromadb.Owners(ctx, data, id, found)
 		},

@@ -275,7 +275,9 @@ func (r revocation) wait(ctx context.Context) error {
 		if err != nil {
 			return "", false, err
 		}
-		if open := slices.IndexFunc(pods, func(pod *unstructured.Unstructured) bool { return isServer(pod) && live.AccessOf(pod).Tokens == "" }); open >= 0 {
+		if open := slices.IndexFunc(pods, func(pod *unstructured.Unstructured) bool {
+			return isServer(pod) && !live.AccessOf(pod).RequiresTokens()
+		}); open >= 0 {
 			return "waiting for Pod " + pods[open].GetName() + " to be replaced: it is open to everyone", false, nil
 		}
 		lagging, err := r.lagging(ctx, pods, false, r.sendableTokens()...)

@@ -49,8 +49,8 @@ type keyring struct {
 }
 
 func readKeyring(ctx context.Context, client *cluster.Client, v *live.View) (keyring, error) {
-	name, spec := change.Name(v.Object), v.Chroma.Spec.Access
-	if spec == nil {
+	name, spec := change.Name(v.Object), v.Chroma.EffectiveAccess()
+	if !spec.RequiresTokens() {
 		return keyring{}, exit.Errorf(exit.Refused, `%s has no spec.access, so it is open to everyone and has no tokens. Name a Secret for them:
   kubectl patch chroma %[2]s --type=merge -p '{"spec":{"access":{"tokensSecret":{"name":"%[3]s-tokens"}}}}'
 Then create the first token. The server restarts once, and refuses all clients without a token:
@@ -94,7 +94,7 @@ func (k keyring) sharers(ctx context.Context, secrets ...string) []string {
 	var names []string
 	for _, object := range all {
 		other := &chroma.Chroma{}
-		if reconcile.Decode(object, other) != nil || other.Name == k.view.Name() || other.Spec.Access == nil {
+		if reconcile.Decode(object, other) != nil || other.Name == k.view.Name() || !other.Spec.Access.RequiresTokens() {
 			continue
 		}
 		access := other.Spec.Access

@@ -24,7 +24,7 @@ func fromAgent(ctx context.Context, client *cluster.Client, of *live.View, token
 	if !live.HasAgent(pod) {
 		return nil, fmt.Errorf("the Pod %s has no agent. To see why: %s", pod.GetName(), command("status", of))
 	}
-	if token == "" && live.AccessOf(pod).Tokens != "" {
+	if token == "" && live.AccessOf(pod).RequiresTokens() {
 		if _, token, err = live.Token(ctx, client, pod); err != nil {
 			return nil, err
 		}

@@ -66,7 +66,7 @@ func (p Proxy) addTo(pod *applycorev1.PodSpecApplyConfiguration, name string) {
 	folders := access.Mount(pod, proxy, name, p.Access)
 	proxy.WithArgs(arguments.Write(&arguments.Proxy{
 		Server: "http://127.0.0.1:" + strconv.Itoa(privatePort),
-		Tokens: folders.Tokens, LimitedTokens: folders.LimitedTokens, Certificate: folders.Certificate,
+		Tokens: folders.Tokens, LimitedTokens: folders.LimitedTokens, IssuedTokens: folders.IssuedTokens, Certificate: folders.Certificate,
 	})...)
 
 	frontend.Ports, frontend.ReadinessProbe = nil, nil
@@ -85,7 +85,5 @@ func (p *Proxy) secrets() *v1alpha1.Access {
 	if p == nil {
 		return nil
 	}
-	secrets := p.Access
-	secrets.AllowFrom = nil
-	return &secrets
+	return p.Access.OfProxy()
 }

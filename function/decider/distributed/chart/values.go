@@ -36,7 +36,7 @@ type Values struct {
 	DatabaseIdentity string
 	// Production is nil without a profile.
 	Production *profile.Production
-	// Proxy is nil without spec.access.
+	// Proxy is nil without tokens and TLS.
 	Proxy *Proxy
 	// HasGateway says that a gateway must find the frontends.
 	HasGateway bool

@@ -24,5 +24,6 @@ func WithAccess(pod *applycorev1.PodApplyConfiguration, spec chroma.Access) *app
 	}
 	return withWatch(pod, func(watch *arguments.Watch) {
 		watch.Tokens, watch.LimitedTokens, watch.Certificate = folders.Tokens, folders.LimitedTokens, folders.Certificate
+		watch.IssuedTokens = folders.IssuedTokens
 	})
 }

@@ -30,6 +30,7 @@ type userSet struct {
 	LimitedTokens     *chroma.SecretReference   `json:"limitedTokens,omitempty"`
 	Continuous        bool                      `json:"continuous,omitempty"`
 	ExactSearch       bool                      `json:"exactSearch,omitempty"`
+	IssuedTokens      bool                      `json:"issuedTokens,omitempty"`
 }
 
 // UserHash of what a user set of the Pod. Only another hash replaces the Pod, not a newer version of the function.
@@ -38,7 +39,7 @@ func UserHash(spec *chroma.ChromaSpec, image string) string {
 		Image: image, NodeSelector: spec.NodeSelector, Tolerations: spec.Tolerations,
 		PriorityClassName: spec.PriorityClassName,
 		Telemetry:         spec.Telemetry, Affinity: affinityOf(spec), ServiceAccount: spec.ServiceAccountName,
-		PullSecrets: spec.ImagePullSecrets, ExactSearch: spec.ExactSearch,
+		PullSecrets: spec.ImagePullSecrets, ExactSearch: spec.ExactSearch, IssuedTokens: spec.Access.IssuesTokens(),
 	}
 	// The default is the same as not set.
 	if spec.ImagePullPolicy != corev1.PullIfNotPresent {

@@ -114,7 +114,7 @@ func container(of *chroma.Chroma, image string) *applycorev1.ContainerApplyConfi
 	if of.Spec.Resources != nil {
 		out.WithResources(workload.Resources(of.Spec.Resources.Requests, of.Spec.Resources.Limits))
 	}
-	if of.Spec.Access != nil { // Even without the agent, such a server is never open.
+	if of.Spec.Access.OfProxy() != nil { // Even without the agent, such a server is never open.
 		hide(out)
 	}
 	return out
