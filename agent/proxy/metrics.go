@@ -18,12 +18,13 @@ const (
 	clientNone    = "(none)"
 	clientOther   = "(other)"
 	clientLimited = "(limited)"
+	clientWhole   = "(whole)"
 )
 
 // RequestMetrics count the requests of clients through a proxy.
 type RequestMetrics struct {
 	durations *prometheus.HistogramVec
-	// named has the names of all clients. masked joins the limited ones, whose names often are those of customers.
+	// named has the names of all clients. masked joins them by the kind of their token, because a name can be that of a customer.
 	named, masked *prometheus.CounterVec
 
 	mutex sync.Mutex
@@ -55,8 +56,11 @@ func (r *RequestMetrics) Observe(seen Request) {
 		kind = "read"
 	}
 	r.named.WithLabelValues(client, kind).Inc()
-	if seen.Limited {
+	switch {
+	case seen.Limited:
 		client = clientLimited
+	case seen.Client != "":
+		client = clientWhole
 	}
 	r.masked.WithLabelValues(client, kind).Inc()
 }
@@ -79,7 +83,7 @@ func (r *RequestMetrics) labelOf(seen Request) string {
 	return seen.Client
 }
 
-// Handler serves these metrics and others. Only a caller with a token for the whole server gets the names of limited
+// Handler serves these metrics and others. Only a caller with a token for the whole server gets the names of
 // clients. The tokens can be nil.
 func (r *RequestMetrics) Handler(tokens *Tokens, others ...prometheus.Collector) http.Handler {
 	with := func(byClient prometheus.Collector) http.Handler {
@@ -91,7 +95,7 @@ func (r *RequestMetrics) Handler(tokens *Tokens, others ...prometheus.Collector)
 	}
 	named, masked := with(r.named), with(r.masked)
 	return http.HandlerFunc(func(response http.ResponseWriter, request *http.Request) {
-		if tokens != nil && tokens.current().seesAllNames(request.Header) {
+		if tokens != nil && tokens.OpensAllNames(request.Header) {
 			named.ServeHTTP(response, request)
 			return
 		}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strings"
 	"testing"
 
@@ -27,7 +28,7 @@ func countsOf(t *testing.T, metrics http.Handler, token string) (series []string
 	return series
 }
 
-func TestNamesOfLimitedClientsNeedAToken(t *testing.T) {
+func TestNamesOfClientsNeedAToken(t *testing.T) {
 	whole, limited := t.TempDir(), t.TempDir()
 	mounted.Secret(t, whole, map[string]string{"app": "one"})
 	mounted.Secret(t, limited, map[string]string{"acme": "{token: two, tenant: acme}", "initech": "{token: three, tenant: initech}"})
@@ -40,7 +41,7 @@ func TestNamesOfLimitedClientsNeedAToken(t *testing.T) {
 		proxy.ServeHTTP(httptest.NewRecorder(), request)
 	}
 	const none, reads, writes = `{client="(none)",kind="read"} 1`, `{client="app",kind="read"} 1`, `{client="app",kind="write"} 1`
-	masked := []string{`{client="(limited)",kind="write"} 2`, none, reads, writes}
+	masked := []string{`{client="(limited)",kind="write"} 2`, none, `{client="(whole)",kind="read"} 1`, `{client="(whole)",kind="write"} 1`}
 	named := []string{none, `{client="acme",kind="write"} 1`, reads, writes, `{client="initech",kind="write"} 1`}
 	for token, want := range map[string][]string{"": masked, "two": masked, "one": named, history.Token("one"): named} {
 		if diff := cmp.Diff(want, countsOf(t, metrics.Handler(tokens), token)); diff != "" {
@@ -57,11 +58,13 @@ func TestSeriesOfClientsAreBounded(t *testing.T) {
 	for i := range 2 * (mostCountedClients + 5) {
 		metrics.Observe(Request{Client: fmt.Sprintf("app-%03d", i%(mostCountedClients+5))})
 	}
-	want := []string{`{client="(limited)",kind="write"} 100`, `{client="(other)",kind="write"} 10`}
+	want := []string{`{client="(other)",kind="write"} 10`}
 	for i := range mostCountedClients {
-		want = append(want, fmt.Sprintf(`{client="app-%03d",kind="write"} 2`, i))
+		want = append(want, fmt.Sprintf(`{client="app-%03d",kind="write"} 2`, i), fmt.Sprintf(`{client="tenant-%d",kind="write"} 1`, i))
 	}
-	if diff := cmp.Diff(want, countsOf(t, metrics.Handler(nil), "")); diff != "" {
+	slices.Sort(want)
+	tokens := NewTokens(secret(t, map[string]string{"app": "one"}), "", "", nil)
+	if diff := cmp.Diff(want, countsOf(t, metrics.Handler(tokens), "one")); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
 	}
 }

@@ -38,7 +38,7 @@ func TestRevokedTokenStaysRefused(t *testing.T) {
 		mounted.Secret(t, folder, map[string]string{"app": "one", "other": "two"})
 		tokens.files.last = time.Time{}
 		got.Later, got.OtherToken = send(gate, withToken("one")), send(gate, withToken("two"))
-		got.History = send(ProtectNames(tokens, "the history", next), withToken(history.Token("one")))
+		got.History = !tokens.OpensAllNames(withToken(history.Token("one")))
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Errorf("from %s: -want, +got:\n%s", from, diff)
 		}

@@ -65,6 +65,14 @@ func (t *Tokens) current() tokenSet {
 	return tokens
 }
 
+// OpensAllNames says whether a request has a token for the whole server, or one that is derived from such a token.
+func (t *Tokens) OpensAllNames(header http.Header) bool {
+	tokens := t.current()
+	hash, sent := tokens.tokenIn(header)
+	client, known := tokens.clients[hash]
+	return sent && (known && !client.Limited() || tokens.derived[hash])
+}
+
 // whyRefused explains to a client why its request has no valid token. It tells no more about a token than the status does.
 func (t *Tokens) whyRefused(header http.Header) string {
 	const needsToken = "This Chroma needs a valid token"

@@ -2,7 +2,6 @@ package proxy
 
 import (
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"testing"
@@ -64,30 +63,23 @@ func TestTokensFollowTheSecrets(t *testing.T) {
 }
 
 func TestNamesNeedATokenForTheWholeServer(t *testing.T) {
-	type want struct {
-		Hidden  bool
-		History int
-	}
 	whole := secret(t, map[string]string{"app": writer, "reader.report": reader})
 	shared := secret(t, map[string]string{"shop": "{token: limited, tenant: a}"})
 	for name, test := range map[string]struct {
 		limited, token string
-		want           want
+		want           bool
 	}{
-		"NoLimitedTokens":    {t.TempDir(), "", want{false, 401}},
-		"NoToken":            {shared, "", want{true, 401}},
-		"OnlyInvalidEntries": {secret(t, map[string]string{"shop": "limited"}), "", want{true, 401}},
-		"Unreadable":         {filepath.Join(t.TempDir(), "missing"), writer, want{true, 401}},
-		"Full":               {shared, writer, want{false, 200}},
-		"DerivedFromReader":  {shared, history.Token(reader), want{false, 200}},
-		"Limited":            {shared, "limited", want{true, 401}},
-		"DerivedFromLimited": {shared, history.Token("limited"), want{true, 401}},
+		"NoLimitedTokens":    {t.TempDir(), "", false},
+		"NoToken":            {shared, "", false},
+		"InvalidEntry":       {secret(t, map[string]string{"shop": "limited"}), "limited", false},
+		"Unreadable":         {filepath.Join(t.TempDir(), "missing"), writer, false},
+		"Full":               {shared, writer, true},
+		"DerivedFromReader":  {shared, history.Token(reader), true},
+		"Limited":            {shared, "limited", false},
+		"DerivedFromLimited": {shared, history.Token("limited"), false},
 	} {
-		tokens, response := NewTokens(whole, test.limited, "", func(error) {}), httptest.NewRecorder()
-		request := &http.Request{Header: withToken(test.token)}
-		ProtectNames(tokens, "the history", http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})).ServeHTTP(response, request)
-		if diff := cmp.Diff(test.want, want{tokens.HidesNames(request.Header), response.Code}); diff != "" {
-			t.Errorf("%s: -want, +got:\n%s", name, diff)
+		if got := NewTokens(whole, test.limited, "", func(error) {}).OpensAllNames(withToken(test.token)); got != test.want {
+			t.Errorf("%s: want %t, got %t", name, test.want, got)
 		}
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"encoding/hex"
 )
 
-// Token derives a token that opens only the history and the names of collections, but no data. The agent's port has no TLS, so the
+// Token derives a token that opens only the routes of the agent, but no data. The agent's port has no TLS, so the
 // plugin sends this token. It does not reveal the client's token, and the proxy refuses it.
 func Token(token string) string {
 	hash := sha256.Sum256([]byte(token))

@@ -10,11 +10,14 @@ import (
 )
 
 const (
-	// Port of the agent for the plugin and Prometheus, without TLS.
+	// Port of the agent for the plugin and Prometheus, without TLS. Everyone can reach it, and gets numbers and states.
+	// Names and work need a token for the whole server. If the server has no tokens, they need a forwarded port or PrefixForClients.
 	Port = 8001
+	// PrefixForClients comes before the paths of Port on the port for clients, if the server has no tokens.
+	PrefixForClients = "/function-chroma"
 	// PortBackups of the agent needs TLS and the token for backups.
 	PortBackups = 8003
-	// PathVolume answers GET with a Volume. Where limited tokens exist, its names need a token for the whole server.
+	// PathVolume answers GET with a Volume. A caller whom the server would not admit gets its Totals.
 	PathVolume = "/volume"
 	// PathCheck takes POST: the next start of the Pod compares every vector. The answer has no body.
 	// On the port for backups, it also starts a check of the database beside the server.
@@ -23,11 +26,11 @@ const (
 	// A backup then reads the API of the server on this port.
 	PathExport = "/export"
 	// PathTenants answers GET on the port for backups with the names of all tenants. On Port, it answers only through
-	// a forwarded port. With spec.access, it needs the same token there as PathHistory.
+	// a forwarded port.
 	PathTenants = "/tenants"
 	// PathBackup takes POST on the port for backups with the time when a successful backup began. The answer has no body.
 	PathBackup = "/backup"
-	// PathHistory answers GET with the Activity of the collections. With spec.access, it needs a token.
+	// PathHistory answers GET with the Activity of the collections.
 	PathHistory = "/history"
 	// PathMetrics answers GET with metrics for Prometheus.
 	PathMetrics = "/metrics"
@@ -85,7 +88,7 @@ type Volume struct {
 	// Product and Version of the server.
 	Product chroma.Product `json:"product,omitempty"`
 	Version string         `json:"version,omitempty"`
-	// OnlyTotals says that the names of collections are left out, because the caller has no token for the whole server.
+	// OnlyTotals says that the names of collections are left out, because the server would not give the caller all data.
 	OnlyTotals bool `json:"onlyTotals,omitempty"`
 	// ContentUnknown says that the agent does not know the data format. Then the JSON has no figure of the database or the log.
 	ContentUnknown bool `json:"contentUnknown,omitempty"`

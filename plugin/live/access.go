@@ -10,7 +10,6 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/shared/access"
 	"github.com/function-chroma/function-chroma/internal/cluster"
-	"github.com/function-chroma/function-chroma/internal/history"
 	"github.com/function-chroma/function-chroma/internal/token"
 	"github.com/function-chroma/function-chroma/internal/untyped"
 )
@@ -60,15 +59,6 @@ func (a Access) Scheme() string {
 
 // Authorize requests to the server in a Pod, if it needs a token.
 func Authorize(ctx context.Context, client *cluster.Client, pod *unstructured.Unstructured) (*cluster.Client, error) {
-	return authorize(ctx, client, pod, func(token string) string { return token })
-}
-
-// AuthorizeHistory requests to the agent in a Pod, if it needs a token. The agent's port has no TLS, so it gets a derived token.
-func AuthorizeHistory(ctx context.Context, client *cluster.Client, pod *unstructured.Unstructured) (*cluster.Client, error) {
-	return authorize(ctx, client, pod, history.Token)
-}
-
-func authorize(ctx context.Context, client *cluster.Client, pod *unstructured.Unstructured, derive func(token string) string) (*cluster.Client, error) {
 	if !AccessOf(pod).RequiresTokens() {
 		return client, nil
 	}
@@ -76,7 +66,7 @@ func authorize(ctx context.Context, client *cluster.Client, pod *unstructured.Un
 	if err != nil {
 		return nil, err
 	}
-	return client.WithHeader(chroma.TokenHeader, derive(token)), nil
+	return client.WithHeader(chroma.TokenHeader, token), nil
 }
 
 // Token for the whole server in a Pod, and its key in the Secret. A token that may change data is preferred.

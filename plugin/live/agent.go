@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"slices"
 	"time"
@@ -11,7 +12,9 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/decider/singlenode/objects"
+	"github.com/function-chroma/function-chroma/function/shared/workload"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/history"
 	"github.com/function-chroma/function-chroma/internal/report"
@@ -33,8 +36,7 @@ func (v *View) ReadVolume(ctx context.Context, client *cluster.Client) {
 		v.note(err)
 	}
 	if volume != nil && volume.OnlyTotals {
-		v.note(fmt.Errorf("the agent shows only totals: the names of collections need a token for the whole server, from Secret %s",
-			AccessOf(v.Pod).Administrators()))
+		v.note(fmt.Errorf("the agent shows only totals: the names of collections need %s", admission(v.Pod)))
 	}
 	v.Volume = volume
 }
@@ -76,19 +78,21 @@ func IsServing(pod *unstructured.Unstructured) bool {
 	})
 }
 
-// AskAgent of a Pod about the volume. If the agent wants a token for the names, and the user cannot read one, the answer has only totals.
+// AskAgent of a Pod about the volume. If the user cannot prove that the server would admit them, the answer has only totals.
 func AskAgent(ctx context.Context, client *cluster.Client, pod *unstructured.Unstructured) (*report.Volume, error) {
-	client = ConnectAgent(ctx, client, pod)
-	volume, err := askAgent(ctx, client, pod)
-	_, failed := errors.AsType[cluster.ServerError](err) // The agent hides the text of its errors too.
-	if !failed && (err != nil || !volume.OnlyTotals) || AccessOf(pod).LimitedTokens == "" {
+	agent := ConnectAgent(ctx, client, pod)
+	volume, err := askAgent(ctx, agent, pod)
+	if !isAnswer(err, http.StatusInternalServerError) && (err != nil || !volume.OnlyTotals) { // The agent hides the text of its errors too.
 		return volume, err
 	}
-	authorized, noToken := AuthorizeHistory(ctx, client, pod)
+	admitted, noToken := asClient(ctx, client, agent, pod)
 	if noToken != nil {
 		return volume, err
 	}
-	return askAgent(ctx, authorized, pod)
+	if whole, again := askAgent(ctx, admitted, pod); again == nil || isAnswer(again, http.StatusInternalServerError) {
+		return whole, again
+	}
+	return volume, err
 }
 
 func askAgent(ctx context.Context, client *cluster.Client, pod *unstructured.Unstructured) (*report.Volume, error) {
@@ -101,17 +105,22 @@ func askAgent(ctx context.Context, client *cluster.Client, pod *unstructured.Uns
 
 // RequestCheck makes the agent compare every vector before the next server starts.
 func RequestCheck(ctx context.Context, client *cluster.Client, pod *unstructured.Unstructured) error {
-	if err := ConnectAgent(ctx, client, pod).Call(ctx, http.MethodPost, report.PathCheck, nil, nil); err != nil {
+	err := askAdmitted(ctx, client, pod, func(agent *cluster.Client) error { return agent.Call(ctx, http.MethodPost, report.PathCheck, nil, nil) })
+	if err != nil {
 		return fmt.Errorf("cannot request a check from the agent of Pod %s: %w", pod.GetName(), err)
 	}
 	return nil
 }
 
-// CountWrites in the log of a Pod. With access control, the client needs the header of AuthorizeHistory.
+// CountWrites in the log of a Pod.
 func CountWrites(
 	ctx context.Context, client *cluster.Client, pod *unstructured.Unstructured, query history.Query, progress func(history.Progress),
 ) ([]report.Activity, error) {
-	answer, err := ConnectAgent(ctx, client, pod).Stream(ctx, report.PathHistory+"?"+query.Encode())
+	var answer io.ReadCloser
+	err := askAdmitted(ctx, client, pod, func(agent *cluster.Client) (err error) {
+		answer, err = agent.Stream(ctx, report.PathHistory+"?"+query.Encode())
+		return err
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -121,6 +130,50 @@ func CountWrites(
 
 // ConnectAgent returns a client for the agent in a Pod.
 func ConnectAgent(ctx context.Context, client *cluster.Client, pod *unstructured.Unstructured) *cluster.Client {
-	agent, _ := client.Connect(ctx, cluster.Endpoint{Pod: pod, Port: report.Port}) // allowFrom leaves this port open.
+	agent, _ := client.Connect(ctx, cluster.Endpoint{Pod: pod, Port: report.Port}) // Our NetworkPolicy leaves this port open.
 	return agent
+}
+
+// askAdmitted sends a request that the agent accepts only from callers whom the server would admit. It repeats a refused request as a client.
+func askAdmitted(ctx context.Context, client *cluster.Client, pod *unstructured.Unstructured, ask func(*cluster.Client) error) error {
+	agent := ConnectAgent(ctx, client, pod)
+	if err := ask(agent); !isAnswer(err, http.StatusUnauthorized, http.StatusForbidden) {
+		return err
+	}
+	admitted, err := asClient(ctx, client, agent, pod)
+	if err == nil {
+		err = ask(admitted)
+	}
+	if _, answered := errors.AsType[cluster.ServerError](err); err != nil && !answered {
+		return fmt.Errorf("the request needs %s: %w", admission(pod), err)
+	}
+	return err
+}
+
+// asClient reaches the agent as a client reaches the server: with a token, or through the port for clients if the server has no tokens.
+func asClient(ctx context.Context, client, agent *cluster.Client, pod *unstructured.Unstructured) (*cluster.Client, error) {
+	access := AccessOf(pod)
+	if !access.RequiresTokens() {
+		agent, _ = client.Connect(ctx, cluster.Endpoint{Pod: pod, Port: workload.Port, Scheme: access.Scheme(), Path: report.PrefixForClients})
+		return agent, nil
+	}
+	_, token, err := Token(ctx, client, pod)
+	if err != nil {
+		return nil, err
+	}
+	return agent.WithHeader(chroma.TokenHeader, history.Token(token)), nil // The agent's port has no TLS, so it gets a derived token.
+}
+
+// admission says what a user needs for names and work of the agent in a Pod.
+func admission(pod *unstructured.Unstructured) string {
+	if secret := AccessOf(pod).Administrators(); secret != "" {
+		return "a token for the whole server, from Secret " + secret
+	}
+	return "a forwarded port, and so the permission to create pods/portforward"
+}
+
+// isAnswer says whether an error is an answer of the agent with one of these codes.
+func isAnswer(err error, codes ...int) bool {
+	answer, answered := errors.AsType[cluster.ServerError](err)
+	return answered && slices.Contains(codes, answer.Code)
 }

@@ -71,7 +71,7 @@ func (p printer) largest(volume v1.Volume) {
 	const title = "Largest collections, by memory"
 	if volume.OnlyTotals && volume.Collections > 0 {
 		p.section(title)
-		p.text("  ", "Their names need a token for the whole server.")
+		p.text("  ", "The agent names them only for a user who can reach all data of the server.")
 	}
 	if len(volume.Largest) == 0 {
 		return

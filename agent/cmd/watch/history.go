@@ -8,7 +8,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/proxy"
 	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 	"github.com/function-chroma/function-chroma/agent/volume/log"
 	"github.com/function-chroma/function-chroma/internal/history"
@@ -24,15 +23,11 @@ const (
 
 // history counts the writes in the log.
 func (s *sidecar) history() http.Handler {
-	counter := newCounter(func(ctx context.Context, period log.Period, found func(report.Activity) error) error {
+	return newCounter(func(ctx context.Context, period log.Period, found func(report.Activity) error) error {
 		err := keeper.CountWrites(ctx, s.Folder, period, found)
 		s.suspectAfter(err)
 		return err
 	})
-	if s.tokens == nil {
-		return counter
-	}
-	return proxy.ProtectNames(s.tokens, "the history", counter) // It names the collections of all tenants.
 }
 
 // A counter runs one count at a time: the agent has little memory and CPU time, and may also be the proxy.

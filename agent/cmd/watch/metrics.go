@@ -87,8 +87,7 @@ func (m volumeMetrics) Collect(out chan<- prometheus.Metric) {
 	}
 }
 
-// metrics need no token: like the answers to the plugin, they contain no data of users. They share the port of the
-// agent, which all existing Pods have.
+// metrics need no token, and then contain no name. They share the port of the agent, which all existing Pods have.
 func (s *sidecar) metrics() http.Handler {
 	collectors := []prometheus.Collector{volumeMetrics{s.volume}}
 	for _, cause := range fault.Causes() {

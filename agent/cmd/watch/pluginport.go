@@ -14,39 +14,46 @@ import (
 // errHidden replaces an error that could name a collection.
 var errHidden = errors.New("cannot read the volume: kubectl chroma status shows why")
 
-// forPlugin serves the plugin and Prometheus.
+// forPlugin serves the plugin and Prometheus. Everyone can reach these routes, so the public ones must have only numbers and states.
 func (s *sidecar) forPlugin() http.Handler {
-	routes := http.NewServeMux()
-	routes.HandleFunc("GET "+report.PathVolume, func(response http.ResponseWriter, request *http.Request) {
-		found, err := s.volume.get()
-		found.Continuous, found.Prepared = s.steps.progress(), s.withFault(found.Prepared)
-		if found.Prepared != nil && found.Prepared.Fault != "" && err != nil { // The fault is the reason.
-			found.ContentUnknown, err = true, nil
-		}
-		if s.tokens != nil && s.tokens.HidesNames(request.Header) {
-			found = found.Totals()
-			if err != nil {
-				err = errHidden
-			}
-		}
+	private := http.NewServeMux()
+	private.HandleFunc("POST "+report.PathCheck, s.requestCheck)
+	private.HandleFunc("GET "+report.PathTenants, s.tenantsForPlugin)
+	private.Handle("GET "+report.PathHistory, s.history())
+
+	public := http.NewServeMux()
+	public.HandleFunc("GET "+report.PathVolume, s.describeVolume)
+	public.Handle("GET "+report.PathMetrics, s.metrics())
+	public.Handle("/", s.onlyAdmitted(private))
+	return public
+}
+
+func (s *sidecar) describeVolume(response http.ResponseWriter, request *http.Request) {
+	found, err := s.volume.get()
+	found.Continuous, found.Prepared = s.steps.progress(), s.withFault(found.Prepared)
+	if found.Prepared != nil && found.Prepared.Fault != "" && err != nil { // The fault is the reason.
+		found.ContentUnknown, err = true, nil
+	}
+	if !s.admits(request) {
+		found = found.Totals()
 		if err != nil {
-			http.Error(response, err.Error(), http.StatusInternalServerError)
-			return
+			err = errHidden
 		}
-		response.Header().Set("Content-Type", "application/json")
-		if err := json.NewEncoder(response).Encode(found); err != nil {
-			http.Error(response, err.Error(), http.StatusInternalServerError)
-		}
-	})
-	routes.HandleFunc("POST "+report.PathCheck, func(response http.ResponseWriter, _ *http.Request) {
-		if err := s.locked(func() error { return keeper.CheckAll(s.Folder) }); err != nil {
-			http.Error(response, err.Error(), http.StatusInternalServerError)
-		}
-	})
-	routes.Handle("GET "+report.PathTenants, s.tenantsForPlugin())
-	routes.Handle("GET "+report.PathHistory, s.history())
-	routes.Handle("GET "+report.PathMetrics, s.metrics())
-	return routes
+	}
+	if err != nil {
+		http.Error(response, err.Error(), http.StatusInternalServerError)
+		return
+	}
+	response.Header().Set("Content-Type", "application/json")
+	if err := json.NewEncoder(response).Encode(found); err != nil {
+		http.Error(response, err.Error(), http.StatusInternalServerError)
+	}
+}
+
+func (s *sidecar) requestCheck(response http.ResponseWriter, _ *http.Request) {
+	if err := s.locked(func() error { return keeper.CheckAll(s.Folder) }); err != nil {
+		http.Error(response, err.Error(), http.StatusInternalServerError)
+	}
 }
 
 // The described volume is kept ten times as long as reading it took. The requests need no token, and count all records.

@@ -8,6 +8,7 @@ import (
 	"io"
 	"log/slog"
 	"net"
+	"net/http"
 	"net/url"
 	"os"
 	"runtime"
@@ -55,7 +56,7 @@ type sidecar struct {
 	state    *sync.Mutex
 	requests *proxy.RequestMetrics
 	volume   *described
-	// tokens is nil if the server is open to everyone.
+	// tokens is nil if the server needs none.
 	tokens *proxy.Tokens
 	// searcher is nil without exact searches.
 	searcher *exact.Searcher
@@ -135,19 +136,24 @@ func (s *sidecar) run(ctx context.Context, out io.Writer, log func(error)) (err 
 	following, stopFollowing := context.WithCancel(context.WithoutCancel(ctx))
 	defer stopFollowing()
 	go s.faults.Run(following)
+	searched := &searchedVolume{folder: s.Folder}
+	defer searched.close()
+	if s.ExactSearch {
+		s.searcher = exact.New(searched.describe)
+	}
 	clients := sync.WaitGroup{}
 	defer clients.Wait()
 	serving, endServing := context.WithCancel(ctx)
 	defer endServing()
 	s.tokens = proxy.NewTokens(s.Tokens, s.LimitedTokens, s.IssuedTokens, log)
-	room := s.newRoomMaker(log)
-	if err := s.serveClients(serving, out, room, &clients); err != nil {
+	room, plugin := s.newRoomMaker(log), s.forPlugin()
+	if err := s.serveClients(serving, out, room, plugin, &clients); err != nil {
 		return err // Nobody can reach the server until the agent runs again.
 	}
 	if s.InPod() {
 		go s.serveStatus(ctx, log)
 	}
-	go adminport.Serve(ctx, log, s.Address, s.forPlugin(), nil)
+	go adminport.Serve(ctx, log, s.Address, plugin, nil)
 	backups, endBackups := context.WithCancel(context.WithoutCancel(ctx))
 	defer endBackups()
 	go s.serveBackups(backups, log)
@@ -166,7 +172,7 @@ func (s *sidecar) run(ctx context.Context, out io.Writer, log func(error)) (err 
 
 // serveClients with the proxy.
 func (s *sidecar) serveClients(
-	ctx context.Context, out io.Writer, room *keeper.RoomMaker, clients *sync.WaitGroup,
+	ctx context.Context, out io.Writer, room *keeper.RoomMaker, plugin http.Handler, clients *sync.WaitGroup,
 ) error {
 	if _, port, _ := net.SplitHostPort(s.Proxy); port == s.server.Port() {
 		return errors.New("--server and --proxy have the same port, so the proxy would send each request to itself")
@@ -174,10 +180,6 @@ func (s *sidecar) serveClients(
 	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", s.Proxy)
 	if err != nil {
 		return fmt.Errorf("cannot serve clients: %w", err)
-	}
-	searched := &searchedVolume{folder: s.Folder}
-	if s.ExactSearch {
-		s.searcher = exact.New(searched.describe)
 	}
 	logged := proxy.Log(slog.New(slog.NewJSONHandler(out, nil)))
 	handler := s.unlessLost(s.server, proxy.New(s.server, proxy.Node{
@@ -188,11 +190,10 @@ func (s *sidecar) serveClients(
 		HasDimension: func(ctx context.Context, id string) bool { return chromadb.HasDimension(ctx, s.Folder, id) },
 	}, logged, s.requests.Observe))
 	clients.Go(func() {
-		defer searched.close()
 		// With the agent's small heap, the garbage collector would run after every few searches. Nothing touches this memory.
 		ballast := make([]byte, 32<<20)
 		defer runtime.KeepAlive(ballast)
-		if err := (proxy.Server{Certificate: s.Certificate}).Serve(ctx, listener, handler); err != nil {
+		if err := (proxy.Server{Certificate: s.Certificate}).Serve(ctx, listener, s.withPluginRoutes(handler, plugin)); err != nil {
 			fmt.Fprintln(out, err)
 		}
 	})

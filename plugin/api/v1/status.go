@@ -201,7 +201,7 @@ type Volume struct {
 	Fault string `json:"fault,omitempty"`
 	// The names of the collections that this state is about.
 	Affected []string `json:"affected,omitempty"`
-	// Whether the names of collections are left out, because limited tokens exist and the user cannot read a token for the whole server.
+	// Whether the names of collections are left out, because the user cannot read a token for the whole server, or cannot forward a port.
 	OnlyTotals bool `json:"onlyTotals,omitempty"`
 	// Whether the volume had no data before the server started.
 	WasEmpty bool `json:"wasEmpty,omitempty"`

@@ -98,10 +98,10 @@ func explainCompact(v *live.View, volume report.Volume, removeFolders bool) stri
 	switch {
 	case volume.OnlyTotals && removeFolders:
 		lines = append(lines, "All folders *.damaged and lost-* are removed. They can have the only copy of vectors that a damaged index has lost. "+
-			"The agent lists them only for a user who can read a token for the whole server.")
+			"The agent lists them only for a user who can reach all data of the server.")
 	case volume.OnlyTotals:
 		lines = append(lines,
-			"Folders *.damaged and lost-* can have deleted vectors, and stay. The agent lists them only for a user who can read a token for the whole server.")
+			"Folders *.damaged and lost-* can have deleted vectors, and stay. The agent lists them only for a user who can reach all data of the server.")
 	case len(folders) == 0:
 	case removeFolders:
 		lines = append(lines, "These folders are removed. They can have the only copy of vectors that a damaged index has lost:")

@@ -95,9 +95,6 @@ func (o *options) run(ctx context.Context, argument string) error {
 	if err != nil {
 		return err
 	}
-	if client, err = live.AuthorizeHistory(ctx, client, v.Pod); err != nil {
-		return fmt.Errorf("%s has spec.access, so its history needs a token: %w", change.Name(v.Object), err)
-	}
 	found, err := o.find(ctx, agent{client: client, view: v, progress: terminal.NewProgress(o.factory.Streams.ErrOut, time.Now())}, query)
 	if err != nil {
 		return err

@@ -109,12 +109,12 @@ same permissions as the real change.
 - ` + "`check`" + ` patches ` + "`customresourcedefinitions`" + ` only in a dry run, to show why Crossplane has not applied a definition.
   For a missing CRD, the dry run also needs ` + "`create`" + `.
 - ` + "A command reaches a Pod through `pods/portforward`, which no NetworkPolicy blocks." + `
-  ` + "If that fails, it uses `pods/proxy` or `services/proxy`, which `spec.access.allowFrom` can block." + `
+  ` + "If that fails, it uses `pods/proxy` or `services/proxy`, which the Chroma's NetworkPolicy can block." + `
 - ` + "`check` writes to the server, and deletes what it has written. It also asks each Pod of a gateway." + `
 - ` + "`status`, `report`, `history`, `repair` and `compact`" + ` ask the agent in the Pod of a server.
-- With ` + "`spec.access`, `check` and `history`" + ` read a token from its Secret. Without this permission, ` + "`history`" + ` fails.
+- ` + "If the Chroma has tokens, `check`, `history` and `repair` read one from its Secret. Without this permission, `history` and `repair` fail." + `
 - ` + "`status`, `check` and `report`" +
-		` read the Secrets with the tokens to find invalid entries. Where limited tokens exist, the agent shows only totals without a token.
+		` read the Secrets with the tokens to find invalid entries. Without a token, the agent shows only totals.
 - For a ValdOperatorRelease, a command needs its verbs on ` + "`valdoperatorreleases` instead of `chromas`" + `.
   ` + "`status`, `check` and `restore` reach Vald through `pods/portforward`. `upgrade plan -f`" + ` fails unless it can read what the function reads.
 - ` + "`token create` and `token revoke`" + ` ask each Pod whether it accepts the token.

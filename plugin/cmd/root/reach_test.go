@@ -1,6 +1,7 @@
 package root_test
 
 import (
+	"encoding/json"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -12,7 +13,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/test/support/fakeapi"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
 	"github.com/function-chroma/function-chroma/test/support/level"
@@ -159,5 +162,47 @@ func TestWriteWithoutAnswerIsSentOnce(t *testing.T) {
 		if diff := cmp.Diff([]string{"GET /volume", "POST /check"}, arrived); diff != "" || got.Code != exit.Error {
 			t.Errorf("%s: -want, +got:\n%s\n%s", permitted, diff, got)
 		}
+	}
+}
+
+// Without tokens, the agent's port gives names and starts work only for a forwarded port, or behind the port for clients.
+func TestAgentWithoutTokensIsAskedAsAClient(t *testing.T) {
+	const inClientPort = "http:demo-1:8000/proxy" + report.PrefixForClients
+	for name, tc := range map[string]struct {
+		line   string
+		closed bool
+		code   exit.Code
+		want   string
+	}{
+		"Status":        {line: "status demo", want: "rebuilt: books;"},
+		"History":       {line: "history demo", want: "No writes were found"},
+		"Repair":        {line: "repair demo -y --wait=false", want: "deleted"},
+		"ClosedStatus":  {line: "status demo", closed: true, want: "the names of collections need a forwarded port"},
+		"ClosedHistory": {line: "history demo", closed: true, code: exit.Error, want: "the permission to create pods/portforward"},
+		"ClosedRepair":  {line: "repair demo -y --wait=false", closed: true, code: exit.Error, want: "the permission to create pods/portforward"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			api := fixture.Serve(t, fixture.Load(t, "backup")...)
+			api.Agent.Prepared = &v1alpha1.VolumeStatus{State: v1alpha1.VolumeIndexRebuilt, Collections: []string{"books"}}
+			api.Fault = func(w http.ResponseWriter, r *http.Request) bool {
+				switch asClient := strings.Contains(r.URL.Path, inClientPort); {
+				case asClient && tc.closed:
+					return reject(w, r)
+				case asClient:
+					r.URL.Path = strings.Replace(r.URL.Path, inClientPort, "demo-1:8001/proxy", 1)
+					return false
+				case strings.HasSuffix(r.URL.Path, "/proxy"+report.PathVolume):
+					return json.NewEncoder(w).Encode(api.Agent.Totals()) == nil
+				case strings.Contains(r.URL.Path, "/proxy/"):
+					w.WriteHeader(http.StatusForbidden)
+					return true
+				}
+				return false
+			}
+			got := fixture.Run(t, api, "", strings.Fields(tc.line+" -n default")...)
+			if got.Code != tc.code || !strings.Contains(strings.Join(strings.Fields(got.Shown), " "), tc.want) {
+				t.Errorf("want exit code %d and %q, got:\n%s", tc.code, tc.want, got)
+			}
+		})
 	}
 }

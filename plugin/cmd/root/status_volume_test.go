@@ -147,7 +147,7 @@ func TestStatusShowsHistorySpaceAndMemory(t *testing.T) {
 		},
 		"LargestHidden": {
 			change: func(v *report.Volume) { v.OnlyTotals = true },
-			text:   "Largest collections, by memory\n  Their names need a token for the whole server.\n", json: `"onlyTotals": true`,
+			text:   "Largest collections, by memory\n  The agent names them only for a user who can reach all data of the server.\n", json: `"onlyTotals": true`,
 		},
 		"DeletedCollections": {
 			change: func(v *report.Volume) { v.IndexMemory, v.DeletedIndexMemory = 400<<20, 300<<20 },

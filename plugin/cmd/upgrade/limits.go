@@ -42,7 +42,7 @@ func judgeSettings(ctx context.Context, client *cluster.Client, v *live.View, ve
 	return finding.Finding{}, notes
 }
 
-// readSettings from the agent, which sees all tenants and needs no token. Without an agent that reports them, the server shows a part.
+// readSettings from the agent, which sees all tenants. Without an agent that reports them, the server shows a part.
 func readSettings(ctx context.Context, client *cluster.Client, v *live.View) (_ []compatibility.Setting, complete bool, _ error) {
 	if err := v.RequireServer(); err != nil {
 		return nil, false, err
