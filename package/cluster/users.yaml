@@ -1,5 +1,4 @@
 # Roles for the users of function-chroma. With the labels set to true, Kubernetes adds the first two to its roles view, edit and admin.
-# No role may write Objects: provider-kubernetes would apply them to the PVCs of any namespace.
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
