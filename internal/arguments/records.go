@@ -109,6 +109,8 @@ type Copy struct {
 	DryRun      bool `help:"Only compare."`
 	Yes         bool `help:"Overwrite and delete. Without it, the command writes nothing if it would have to."`
 
+	KnownTenants []string `help:"Refuse a copy without --tenant if this tenant has collections." name:"known-tenant"`
+
 	Suspect            string   `help:"Why the source is suspect. The copy then only adds records."`
 	SuspectCollections []string `help:"Limit --suspect to this name." name:"suspect-collection"`
 

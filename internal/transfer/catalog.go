@@ -80,6 +80,16 @@ type Catalog struct {
 	AllTenants bool
 }
 
+// An UnchosenError says that the user has chosen no tenant, although other tenants than the default have collections.
+type UnchosenError struct {
+	// Tenants are some of those.
+	Tenants []string
+}
+
+func (e UnchosenError) Error() string {
+	return "the source also has collections in other tenants, like " + Quoted(e.Tenants, len(e.Tenants))
+}
+
 // A Selection chooses by names. An empty list chooses all that can be listed.
 type Selection struct{ Tenants, Databases, Collections []string }
 

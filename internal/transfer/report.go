@@ -14,6 +14,8 @@ type Report struct {
 	// Tenants are those of the source that were read. AllTenants says that it has no others.
 	Tenants    []string `json:"tenants"`
 	AllTenants bool     `json:"allTenants"`
+	// Unchosen has the tenants of an UnchosenError. Nothing was compared then.
+	Unchosen []string `json:"unchosen,omitempty"`
 	// Gaps name what the source could not list.
 	Gaps        []string           `json:"gaps,omitempty"`
 	Collections []CollectionReport `json:"collections"`

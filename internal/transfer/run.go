@@ -54,9 +54,11 @@ type Confirmation func(found Report, losses Losses) error
 func Run(ctx context.Context, from Source, to Target, options Options, confirm Confirmation) (Report, error) {
 	options.Asks = true
 	plan, err := Compare(ctx, from, to, options)
-	switch {
+	switch unchosen, isUnchosen := errors.AsType[UnchosenError](err); {
 	case ctx.Err() != nil:
 		return Report{}, errors.New("interrupted during the comparison: nothing was written")
+	case isUnchosen:
+		return Report{Unchosen: unchosen.Tenants}, exit.With(exit.Usage, unchosen)
 	case errors.Is(err, ErrSelection):
 		return Report{}, exit.With(exit.Usage, err)
 	case err != nil:

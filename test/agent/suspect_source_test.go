@@ -73,3 +73,17 @@ func TestCopyObeysSuspicionOfPlugin(t *testing.T) {
 	}
 	wantDefaultTenant(t, target, docs("old", map[string]float32{"a": 1, "b": 7, "c": 3}))
 }
+
+func TestCopyRefusesUnchosenTenants(t *testing.T) {
+	skip.Below(t, level.Merge)
+	source, target := emptyChroma(t), emptyChroma(t)
+	one := dataset.Collection{Space: "l2", Records: points(map[string]float32{"a": 1})}
+	must(t, dataset.Data{dataset.Default("docs"): one, {Tenant: "acme", Database: "shop", Name: "toys"}: one}.Load(t.Context(), client.New(source)))
+	command := agent(t, "copy", "--source-server="+source, "--target-server="+target, "--known-tenant=gone", "--known-tenant=acme",
+		"--termination-log="+filepath.Join(t.TempDir(), "log"))
+	output, err := command.CombinedOutput()
+	if command.ProcessState.ExitCode() != 3 || !strings.Contains(string(output), `"unchosen":["acme"]`) {
+		t.Errorf("want the exit code 3, and the tenant in the report, got %v:\n%s", err, output)
+	}
+	wantDefaultTenant(t, target, dataset.Data{})
+}

@@ -80,7 +80,7 @@ func TestCopy(t *testing.T) {
 	s.kubectl("create", "secret", "generic", "old", "--from-literal=CHROMA_TOKEN="+wholeToken)
 	inJob := []string{"copy", old.chroma("demo").Status.Endpoint, "demo", "--source-token-secret", "old", "--delete", "--job"}
 	s.says(s.chromaCommand(misused, inJob...), "to overwrite in", `"id-1", "id-2"`, "use --yes")
-	s.says(s.chromaCommand(fine, append(inJob, "--yes")...), "Wrote 20 records and deleted 2. The copy is verified.")
+	s.says(s.chromaCommand(fine, append(inJob, "--yes")...), "Wrote 20 records and deleted 2. The copy is verified")
 	equal()
 	s.says(s.chromaCommand(fine, "copy", old.namespace+"/demo", "demo"), "This run found no difference.")
 	const ofJobs = "--selector=app.kubernetes.io/component=transfer"
@@ -99,7 +99,7 @@ func TestCopy(t *testing.T) {
 	if err := shop.Load(t.Context(), source); err != nil {
 		t.Fatal(err)
 	}
-	s.says(s.chromaCommand(fine, "copy", old.namespace+"/demo", "demo", "--dry-run"), `leaves out the tenant "acme"`)
+	s.says(s.chromaCommand(misused, "copy", old.namespace+"/demo", "demo", "--dry-run"), `other tenants, like "acme"`, "--all-tenants")
 	s.says(s.chromaCommand(misused, append(inJob, "--collection=typo")...), `cannot select the collection "typo"`)
 	s.says(s.chromaCommand(fine, append(inJob, "--tenant=acme", "--rename-key=a$$b=c")...), "Wrote 1 record")
 	s.says(s.chromaCommand(fine, "copy", old.namespace+"/demo", "demo", "--all-tenants", "--rename-key=a$$b=c"),

@@ -43,7 +43,7 @@ func (c Copy) run(ctx context.Context, out io.Writer) (transfer.Report, error) {
 	if c.SourceVald.Gateway != "" || c.TargetVald.Gateway != "" {
 		return c.runValds(ctx, out)
 	}
-	from, sourceErr := c.Connect(c.Source, chromaapi.Config{Loading: func(collections int) error {
+	from, sourceErr := c.Connect(c.Source, chromaapi.Config{KnownTenants: c.KnownTenants, Loading: func(collections int) error {
 		if warning := sizing.LoadingWarning(int64(collections), 0, 0); warning != "" {
 			fmt.Fprintln(out, "warning: "+warning)
 		}

@@ -42,13 +42,16 @@ type identity struct {
 // Catalog lists the collections, without the forks of backups.
 func (s *Server) Catalog(ctx context.Context, of transfer.Selection) (transfer.Catalog, error) {
 	catalog, err := s.Relist(ctx, of)
+	if err == nil && len(of.Tenants) == 0 {
+		err = s.refuseUnchosen(ctx, of, catalog.Tenants)
+	}
 	if err == nil && s.config.Loading != nil && len(catalog.Collections) > 0 && !catalog.Collections[0].Distributed {
 		err = s.config.Loading(len(catalog.Collections))
 	}
 	return catalog, err
 }
 
-// Relist is Catalog without the call of Config.Loading.
+// Relist is Catalog without Config.KnownTenants and Config.Loading.
 func (s *Server) Relist(ctx context.Context, of transfer.Selection) (transfer.Catalog, error) {
 	catalog, err := s.catalog(ctx, of)
 	catalog.Collections = slices.DeleteFunc(catalog.Collections, isFork)
@@ -64,18 +67,34 @@ func (s *Server) catalog(ctx context.Context, of transfer.Selection) (catalog tr
 	if err := s.call(ctx, get("/auth/identity"), &own); statusOf(err) == http.StatusUnauthorized || isTransient(err) {
 		return catalog, err
 	}
-	tenants := of.Tenants
-	if len(tenants) == 0 && s.config.Tenants != nil {
-		tenants, err = s.config.Tenants(ctx)
-		catalog.AllTenants = err == nil
+	var gaps []string
+	hasAll := false
+	if len(of.Tenants) == 0 && s.config.Tenants != nil {
+		of.Tenants, err = s.config.Tenants(ctx)
+		hasAll = err == nil
 	}
 	if err != nil {
-		catalog.Gaps = append(catalog.Gaps, fmt.Sprintf("%s (%v)", GapTenants, err))
+		gaps = []string{fmt.Sprintf("%s (%v)", GapTenants, err)}
 	}
-	if len(tenants) == 0 {
-		tenants = []string{cmp.Or(own.Tenant, transfer.DefaultTenant)}
+	if len(of.Tenants) == 0 {
+		of.Tenants = []string{cmp.Or(own.Tenant, transfer.DefaultTenant)}
 	}
-	for _, tenant := range slices.Compact(slices.Sorted(slices.Values(tenants))) {
+	catalog, err = s.listTenants(ctx, of, own)
+	if catalog.Gaps, catalog.AllTenants = gaps, hasAll; err != nil {
+		return catalog, err
+	}
+	for i := range catalog.Collections {
+		catalog.Collections[i].Sparse, catalog.Collections[i].Distributed = can.sparse(), can.distributed()
+	}
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	s.witnesses = slices.Clone(catalog.Collections[:min(len(catalog.Collections), 5)])
+	return catalog, nil
+}
+
+// listTenants lists the chosen databases and collections of the chosen tenants.
+func (s *Server) listTenants(ctx context.Context, of transfer.Selection, own identity) (catalog transfer.Catalog, _ error) {
+	for _, tenant := range slices.Compact(slices.Sorted(slices.Values(of.Tenants))) {
 		names, err := s.databases(ctx, tenant, own, of.Databases)
 		if err != nil {
 			return catalog, fmt.Errorf("cannot list the databases of the tenant %q: %w", tenant, err)
@@ -98,15 +117,11 @@ func (s *Server) catalog(ctx context.Context, of transfer.Selection) (catalog tr
 			catalog.Databases = append(catalog.Databases, database)
 			for _, one := range collections {
 				if collection := one.in(tenant, name); of.Has(collection.Path) {
-					collection.Sparse, collection.Distributed = can.sparse(), can.distributed()
 					catalog.Collections = append(catalog.Collections, collection)
 				}
 			}
 		}
 	}
-	s.mutex.Lock()
-	defer s.mutex.Unlock()
-	s.witnesses = slices.Clone(catalog.Collections[:min(len(catalog.Collections), 5)])
 	return catalog, nil
 }
 

@@ -27,6 +27,8 @@ type Config struct {
 	Transport http.RoundTripper
 	// Tenants lists all tenants, which the API cannot. Nil: only that of the token is read, unless others are chosen.
 	Tenants func(ctx context.Context) ([]string, error)
+	// KnownTenants must be chosen if they have collections. A catalog without a chosen tenant otherwise fails with transfer.UnchosenError.
+	KnownTenants []string
 	// RetryTimeout is how long a request is repeated, for example while the server restarts. 0: five minutes.
 	RetryTimeout time.Duration
 	// Waiting can be nil. It gets the cause every few seconds while a request is repeated, from several goroutines.

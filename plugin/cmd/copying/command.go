@@ -27,6 +27,8 @@ type options struct {
 
 	choiceFlags []string
 	tenants     knownTenants
+	// typed has the words after the name of the command.
+	typed []string
 }
 
 // New command.
@@ -44,7 +46,8 @@ Sides: each is the NAME or NAMESPACE/NAME of a Chroma in any mode, or the URL of
 no cluster.
 
 Tenants: without --all-tenants or --tenant, the command copies default_tenant, or the tenant of a limited token.
-Only a named Chroma can list its tenants. For a distributed one, a short Job does that.
+If it would leave out collections of other tenants, it writes nothing, and asks you to choose. Only a named Chroma can
+list its tenants. For a distributed one, a short Job does that.
 
 Tokens: a named Chroma is reached through a forwarded port, with a token from its own Secret. Other tokens come from
 --source-token-file, --source-token-secret or the variable CHROMA_SOURCE_TOKEN, and likewise for the target.
@@ -69,6 +72,7 @@ The exit code is 3 if the target cannot hold a collection, and 4 if something is
 			if err := o.validate(command.Context(), command.Flags(), args); err != nil {
 				return err
 			}
+			o.typed = typedWords(command.Flags(), args)
 			return o.run(command.Context())
 		},
 	}

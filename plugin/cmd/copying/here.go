@@ -23,7 +23,8 @@ func (o *options) sayer() func(line string) {
 func (o *options) here(ctx context.Context) error {
 	say := o.sayer()
 	loading := func(collections int) error { return o.warnOfMemory(ctx, collections) }
-	source, disconnectSource, err := o.source.connect(ctx, chromaapi.Config{Loading: loading}, o.Getenv, say)
+	config := chromaapi.Config{Loading: loading, KnownTenants: o.tenants.toChoose(o.choice.Tenants)}
+	source, disconnectSource, err := o.source.connect(ctx, config, o.Getenv, say)
 	if err != nil {
 		return err
 	}
@@ -45,6 +46,9 @@ func (o *options) transfer(ctx context.Context, from transfer.Source, to transfe
 		fmt.Fprint(o.Streams.ErrOut, endangered(found, engine))
 		return o.Confirm(ctx, question(losses, o.target))
 	})
+	if report.Unchosen != nil {
+		return o.refuseUnchosen(report.Unchosen)
+	}
 	if report.Collections == nil {
 		return err
 	}

@@ -67,6 +67,8 @@ func (o *options) inCluster(ctx context.Context) error {
 	var report transfer.Report
 	if json.Unmarshal([]byte(document), &report) != nil || report.Collections == nil {
 		switch {
+		case report.Unchosen != nil:
+			return o.refuseUnchosen(report.Unchosen)
 		case end.Succeeded:
 			return errors.New("the Job has succeeded, but its log has no report")
 		case end.Code == exit.Refused && document != "": // Before a comparison, the agent refuses only its flags.
@@ -95,7 +97,7 @@ func (o *options) job(ctx context.Context, namespace string) (*unstructured.Unst
 	suspicion := o.engine().Suspicion
 	command := &arguments.Copy{
 		Choice: o.choice.Choice, OnlyMissing: o.onlyMissing, Delete: o.deleteSurplus, DryRun: o.compareOnly, Yes: o.Yes,
-		Suspect: suspicion.Cause, SuspectCollections: suspicion.Collections,
+		Suspect: suspicion.Cause, SuspectCollections: suspicion.Collections, KnownTenants: o.tenants.toChoose(o.choice.Tenants),
 	}
 	reach := o.chromaJob
 	if o.source.vald != nil {

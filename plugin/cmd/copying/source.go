@@ -5,49 +5,15 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"time"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/internal/sizing"
 	"github.com/function-chroma/function-chroma/internal/transfer"
-	"github.com/function-chroma/function-chroma/plugin/job/tenants"
 	"github.com/function-chroma/function-chroma/plugin/live"
 	"github.com/function-chroma/function-chroma/plugin/terminal"
 )
-
-// knownTenants is what the cluster says about the tenants of the source. A URL has neither field.
-type knownTenants struct {
-	all []string
-	err error
-}
-
-// leftOut returns the tenants that the user has not chosen. Without a choice, the report has the default.
-func (k knownTenants) leftOut(chosen []string, copied transfer.Report) []string {
-	return slices.DeleteFunc(slices.Clone(k.all), func(name string) bool {
-		return slices.Contains(chosen, name) || slices.Contains(copied.Tenants, name)
-	})
-}
-
-// listTenants asks the cluster, because the API of Chroma cannot list them. Only --all-tenants needs an answer.
-func (o *options) listTenants(ctx context.Context) (known knownTenants) {
-	s := o.source
-	if s.view == nil || s.view.Distributed() && len(o.choice.Tenants) > 0 { // The user has chosen, so a Job is too much.
-		return known
-	}
-	with := tenants.Options{AgentImage: o.agentImage}
-	if !o.allTenants {
-		with.Timeout = 30 * time.Second
-	}
-	if s.view.Distributed() {
-		fmt.Fprintf(o.Streams.ErrOut, "listing the tenants of %s with a Job\n", s)
-	}
-	if with.Token, known.err = s.ownToken(ctx, o.Getenv); known.err == nil {
-		known.all, known.err = tenants.List(ctx, s.cluster, s.view, with)
-	}
-	return known
-}
 
 // reportedDamage is what the status of a named Chroma says against its data.
 func reportedDamage(view *live.View) (found transfer.Suspicion) {

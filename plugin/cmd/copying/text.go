@@ -28,7 +28,7 @@ func text(report transfer.Report, result v1.CopyResult, asked transfer.Options, 
 		}
 	}
 	for _, line := range slices.Concat(report.Refusals, report.Changes(), coverage(report, asked.Selection, known),
-		outcome(report, result, asked), backlog(report), warnings(report, asked.Selection, known)) {
+		outcome(report, result, asked, known), backlog(report), warnings(report)) {
 		out.WriteString(printable(line) + "\n")
 	}
 	return out.String()
@@ -85,7 +85,7 @@ func details(c transfer.CollectionReport, applied bool) (lines []string) {
 }
 
 // warnings come last, because they limit what a verified copy means.
-func warnings(report transfer.Report, chosen transfer.Selection, known knownTenants) []string {
+func warnings(report transfer.Report) []string {
 	lines := report.Warnings()
 	changed := slices.Clone(report.Late)
 	for _, c := range report.Collections {
@@ -99,12 +99,6 @@ func warnings(report transfer.Report, chosen transfer.Selection, known knownTena
 			advice = "Copy again before you switch."
 		}
 		lines = append(lines, fmt.Sprintf("Clients have changed %s meanwhile. %s", transfer.Quoted(changed, len(changed)), advice))
-	}
-	// A user who names a part of a tenant does not expect a copy of the whole server.
-	isPart := len(chosen.Tenants) > 0 && len(chosen.Databases)+len(chosen.Collections) > 0
-	if leftOut := known.leftOut(chosen.Tenants, report); len(leftOut) > 0 && !isPart {
-		lines = append(lines, fmt.Sprintf("The copy leaves out the %s %s. To copy each tenant, use --all-tenants.",
-			english.PluralWord(len(leftOut), "tenant", ""), transfer.Quoted(leftOut, len(leftOut))))
 	}
 	for i := range lines {
 		lines[i] = "warning: " + lines[i]
@@ -126,7 +120,7 @@ func coverage(report transfer.Report, chosen transfer.Selection, known knownTena
 	}
 	lines := []string{line}
 	switch {
-	case report.AllTenants || known.all != nil || len(chosen.Tenants) > 0:
+	case !known.mayMissSome(chosen.Tenants, report):
 	case known.err != nil:
 		lines = append(lines, "If the source has other tenants, name them with --tenant. The plugin "+known.err.Error())
 	default:
@@ -139,7 +133,7 @@ func coverage(report transfer.Report, chosen transfer.Selection, known knownTena
 }
 
 // outcome says what differed, and what was done about it.
-func outcome(report transfer.Report, result v1.CopyResult, asked transfer.Options) (lines []string) {
+func outcome(report transfer.Report, result v1.CopyResult, asked transfer.Options, known knownTenants) (lines []string) {
 	sum := report.Total()
 	switch {
 	case report.FoundDifference() && result == v1.CopyVerified: // The line about the writes says what has differed.
@@ -167,13 +161,17 @@ func outcome(report transfer.Report, result v1.CopyResult, asked transfer.Option
 		lines = append(lines, fmt.Sprintf("Clients have deleted %s in the source meanwhile.", words.Count(sum.Gone, "record")))
 	}
 	done := fmt.Sprintf("Wrote %s and deleted %s.", words.Count(sum.Written, "record"), words.Number(sum.Deleted))
+	verified := "The copy is verified."
+	if known.mayMissSome(asked.Selection.Tenants, report) {
+		verified = "The copy is verified, but only for the tenant " + transfer.DefaultTenant + "."
+	}
 	switch {
 	case !report.Applied:
 		return append(lines, "Nothing was written.")
 	case result == v1.CopyVerified && !report.FoundDifference():
-		return append(lines, "The copy is verified.")
+		return append(lines, verified)
 	case result == v1.CopyVerified:
-		return append(lines, done+" The copy is verified.")
+		return append(lines, done+" "+verified)
 	}
 	return append(lines, done+" The copy is not verified.")
 }

@@ -41,7 +41,7 @@ func TestCopyJob(t *testing.T) {
 	}
 	cases := map[string]jobCase{
 		"FromURL": of("The Job gets single keys of the user's Secret.",
-			far+" demo --source-token-secret old --source-ca-secret old", "The copy is verified.", exit.Fine, &ending{log: copied}),
+			far+" demo --source-token-secret old --source-ca-secret old", "The copy is verified, but", exit.Fine, &ending{log: copied}),
 		"AllFlags": of("The agent gets each choice.",
 			"demo default/demo --tenant a --tenant b --database d --collection c --to-tenant t --to-database e --to-collection x "+
 				"--rename-key $ref=ref --only-missing --delete --yes --dry-run --target-token-secret old:CHROMA_HOST -o yaml",
@@ -59,6 +59,8 @@ func TestCopyJob(t *testing.T) {
 			})}),
 		"Typo": of("The exit code is that without --job.", far+" demo --collection typo", "cannot select", exit.Usage,
 			&ending{code: 3, message: `cannot select the collection "typo"`, log: `{"tenants":null,"collections":null}` + "\n"}),
+		"Unchosen": of("The Job finds out whether the other tenants have collections.", "demo "+far+" --yes", "--yes --tenant=default_tenant", exit.Usage,
+			&ending{code: 3, message: "other tenants", log: `{"tenants":null,"unchosen":["acme"],"collections":null}` + "\n"}),
 		"Fails": of("An empty report is no result.", far+" demo", "the Job failed: the token is wrong",
 			exit.Error, &ending{code: 1, message: "the token is wrong", log: `{"tenants":null,"collections":null}` + "\n"}),
 		"FailsLater": of("A report without a failed record is no success.", far+" demo", "The copy is not verified.",

@@ -22,6 +22,6 @@ func TestCopyAsksBeforeLosses(t *testing.T) {
 	const question = "overwrite 2 records and delete 1 record? [y/N]"
 	endsWith(t, answer(""), exit.Error, question, "Nothing was written.")
 	both.has(t, "target", before)
-	endsWith(t, answer("y"), exit.Fine, question, "The copy is verified.")
+	endsWith(t, answer("y"), exit.Fine, question, "The copy is verified")
 	both.has(t, "target", after)
 }

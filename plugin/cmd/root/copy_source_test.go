@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"strings"
 	"testing"
 
@@ -47,20 +49,68 @@ func TestCopyKnowsTenants(t *testing.T) {
 	run := func(flags string) fixture.Result {
 		return fixture.Run(t, server, "", strings.Fields("copy -n default demo "+to.url+" "+flags)...)
 	}
-	endsWith(t, run(""), exit.Fine, "The copy is verified.\nwarning: The copy leaves out the tenant \"acme\". To copy each tenant, use --all-tenants.")
-	endsWith(t, run("--dry-run -o yaml"), exit.Fine, "allTenants: false", "tenantsLeftOut:\n- acme")
-	endsWith(t, run("--all-tenants --database wiki"), exit.Fine, "1 record in 1 collection of the tenant acme.\n")
-	if got := run("--tenant acme --database wiki"); got.Code != exit.Fine || strings.Contains(got.Out, "--all-tenants") {
-		t.Errorf("want no advice to copy more than the chosen database, got:\n%s", got)
+	typed := "kubectl chroma copy demo " + to.url + " --delete --kubeconfig=/dev/null --namespace=default '--rename-key=$a=b' --server=" + server.URL
+	endsWith(t, run("--delete -y --token s3cret --rename-key $a=b"), exit.Usage, `in other tenants, like "acme"`,
+		typed+" --all-tenants\n", typed+" --yes --tenant=default_tenant\n")
+	endsWith(t, run("--dry-run"), exit.Usage, `like "acme"`)
+	endsWith(t, run("--database wiki"), exit.Usage, `like "acme"`)
+	if written, err := to.Client.Collections(t.Context()); len(written) > 0 || err != nil {
+		t.Errorf("want no write before a choice, got %v, %v", written, err)
 	}
+	from.put(t, "only-here", map[string]string{"a": "Emma"})
+	endsWith(t, run("--collection only-here --dry-run"), exit.Fine, "Compared 1 record")
+	if err := from.Client.Call(t.Context(), http.MethodDelete, "/tenants/default_tenant/databases/default_database/collections/only-here", nil, nil); err != nil {
+		t.Fatal(err)
+	}
+	endsWith(t, run("--tenant default_tenant"), exit.Fine, "The copy is verified.")
+	endsWith(t, run("--tenant default_tenant --dry-run -o yaml"), exit.Fine, "allTenants: false", "tenantsLeftOut:\n- acme")
+	endsWith(t, run("--all-tenants --database wiki"), exit.Fine, "1 record in 1 collection of the tenant acme.\n")
 	endsWith(t, run("--all-tenants"), exit.Fine, "The source has no other tenants.")
 	got, err := dataset.Read(t.Context(), to.Client, data.Tenants()...)
 	if diff := dataset.Diff(data, got); err != nil || diff != "" {
 		t.Errorf("%v: -want, +got:\n%s", err, diff)
 	}
 	server.AgentAddress = ""
-	endsWith(t, run(""), exit.Fine, "name them with --tenant. The plugin cannot list the tenants")
+	endsWith(t, run(""), exit.Fine, "name them with --tenant. The plugin cannot list the tenants", "verified, but only for the tenant default_tenant.")
 	endsWith(t, run("--all-tenants"), exit.Error, "You can also name each tenant with --tenant")
+}
+
+func TestCopyNeedsNoChoiceForWhatItCannotLeaveOut(t *testing.T) {
+	skip.Below(t, level.Merge)
+	from, to := newShelf(t), newShelf(t)
+	from.put(t, "books", map[string]string{"a": "Emma"})
+	for _, created := range [][2]string{{"/tenants", "acme"}, {"/tenants/acme/databases", "empty"}} {
+		must(t, from.Client.Call(t.Context(), http.MethodPost, created[0], map[string]string{"name": created[1]}, nil))
+	}
+	wantVerified := func(name string, server *fixture.Server, flags ...string) {
+		t.Helper()
+		got := fixture.Run(t, server, "", append([]string{"copy", "-n", "default", "demo", to.url}, flags...)...)
+		if got.Code != exit.Fine || !strings.HasSuffix(got.Out, "The copy is verified.\n") || strings.Contains(got.Out, "-tenant") {
+			t.Errorf("%s: want a verified copy without advice, got:\n%s", name, got)
+		}
+	}
+	wantVerified("an empty tenant", clusterWith(t, from))
+
+	must(t, dataset.Data{{Tenant: "acme", Database: "shop", Name: "toys"}: {Space: "l2"}}.Load(t.Context(), from.Client))
+	target, err := url.Parse(from.url)
+	must(t, err)
+	forward := httputil.NewSingleHostReverseProxy(target)
+	guarded := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch {
+		case r.URL.Path == "/tenants":
+			w.WriteHeader(http.StatusUnauthorized)
+		case strings.Contains(r.URL.Path, "/tenants/acme"):
+			w.WriteHeader(http.StatusForbidden)
+		default:
+			forward.ServeHTTP(w, r)
+		}
+	}))
+	defer guarded.Close()
+	server := clusterWith(t, shelf{url: guarded.URL})
+	server.Add(fixture.Secret("app", map[string]string{"CHROMA_TOKEN": "limited"}))
+	wantVerified("a limited token and a list from Postgres", server, "--source-token-secret=app")
+	server.AgentAddress = guarded.Listener.Addr().String()
+	wantVerified("a limited token and no list", server, "--source-token-secret=app")
 }
 
 func reportDamage(server *fixture.Server, reason string, collections ...string) {

@@ -252,7 +252,7 @@ func TestCopy(t *testing.T) {
 			` contexts: [{name: here, context: {cluster: here}}, {name: there, context: {cluster: there}}]}`, here.URL, there.URL))
 		got := copyWith(t.Context(), nil, "demo", "default/demo", "--collection", name, "--kubeconfig", kubeconfig, "--server", here.URL, "--target-context", "there")
 		endsWith(t, got, exit.Fine, "waiting for the target: no Pod is ready. To see why: kubectl chroma status demo -n default --context there",
-			"The copy is verified.")
+			"The copy is verified")
 		to.has(t, name, original)
 		for _, request := range beyond(t, "copy", there.Requests()) {
 			t.Errorf("copy asks for %q, which the table of permissions does not name", request)
