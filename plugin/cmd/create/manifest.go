@@ -12,6 +12,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/quantity"
+	"github.com/function-chroma/function-chroma/internal/sizing"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/lint"
 )
@@ -41,11 +42,11 @@ func (w wish) sizes() (size, memory string) {
 	if w.data.vectors > 0 {
 		return cmp.Or(w.size, w.data.disk()), cmp.Or(w.memory, w.data.memory())
 	}
-	return cmp.Or(w.size, "10Gi"), cmp.Or(w.memory, "2Gi")
+	return cmp.Or(w.size, "10Gi"), cmp.Or(w.memory, sizing.UsualLimit)
 }
 
 // By default, the volume and the memory may grow to these multiples.
-const growthOfSize, growthOfMemory = 10, 4
+const growthOfSize, growthOfMemory = 10, sizing.GrowthOfMemory
 
 // noCeiling is the value of a flag that omits its ceiling.
 const noCeiling = "none"

@@ -12,9 +12,6 @@ type data struct {
 	vectors, dimension, documentBytes, collections int64
 }
 
-// memoryOfBatches is what the first load of the data needs, because it writes in large batches. TestMeasureSizes measures it.
-const memoryOfBatches = 200_000_000
-
 // A vector is on the disk twice, in the log and in the index. A document is also in the index for full-text search.
 // BenchmarkSize in agent measures this.
 const (
@@ -25,21 +22,15 @@ const (
 	diskReserve = 2
 )
 
-const mebibyte, gibibyte = 1 << 20, 1 << 30
+const gibibyte = 1 << 30
 
 // largeNode is the memory in GiB that few Nodes exceed.
 const largeNode = 256
 
-// memory for the server, as a quantity: a multiple of 256Mi, and of 1Gi above 2Gi.
+// memory for the server, as a quantity.
 func (d data) memory() string {
-	const step, bytesOfNumber = 256, 4
-	loaded := sizing.Memory(d.collections, d.vectors, d.vectors*d.dimension*bytesOfNumber)
-	needed := float64(loaded+memoryOfBatches) / sizing.SafeShare
-	mebibytes := step * math.Ceil(needed/(step*mebibyte))
-	if mebibytes > 2048 || math.Mod(mebibytes, 1024) == 0 {
-		return gibibytes(needed)
-	}
-	return fmt.Sprintf("%.0fMi", mebibytes)
+	const bytesOfNumber = 4
+	return sizing.Limit(d.collections, d.vectors, d.vectors*d.dimension*bytesOfNumber)
 }
 
 // disk is the size of the volume, as a quantity.

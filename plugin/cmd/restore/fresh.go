@@ -45,22 +45,15 @@ func (o *options) checkMethod(original *unstructured.Unstructured) error {
 
 // singleNodeLike returns the spec of a single node for the backup of a Chroma of any mode.
 func singleNodeLike(original *unstructured.Unstructured) map[string]any {
-	spec := settingsOf(original)
 	if isDistributed(original) {
-		access, protected := spec["access"]
 		nodes := workload.NodesOf(*reconcile.Convert[chroma.ChromaSpec](original.Object["spec"]))
-		if spec = *reconcile.Convert[map[string]any](nodes); protected {
-			spec["access"] = access
-		}
-		return spec
+		return *reconcile.Convert[map[string]any](nodes)
 	}
-	// The status stays behind, so the spec of the copy gets the sizes that the data needs.
+	spec := settingsOf(original)
+	// The status stays behind, so the spec of the copy gets the size that the data needs.
 	if typed := reconcile.Convert[chroma.Chroma](original.Object); typed.Status.Sizes != nil {
 		if size, _ := live.VolumeSizes(typed); !size.IsZero() {
 			_ = unstructured.SetNestedField(spec, size.String(), "storage", "size") // storage is a map.
-		}
-		if resources := live.GrownResources(typed); resources != typed.Spec.Resources {
-			spec["resources"] = *reconcile.Convert[map[string]any](resources)
 		}
 	}
 	return spec

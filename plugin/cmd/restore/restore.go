@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
@@ -21,6 +22,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/job"
 	"github.com/function-chroma/function-chroma/plugin/live"
 	"github.com/function-chroma/function-chroma/plugin/live/target"
+	"github.com/function-chroma/function-chroma/plugin/terminal"
 )
 
 type options struct {
@@ -47,10 +49,11 @@ ends with the result when the new Chroma is ready.
 Which backup: name its ID, or latest. Without --of, it is a backup of the object in --name or --into. latest and --at
 use the steps of a continuous backup. The ID of a full backup leaves them out.
 
-As a new Chroma: --name creates a single node. If the original is still in the namespace, the new Chroma gets its
-settings, except for spec.service and spec.backup, and both accept the same tokens. The restore then has the
-ServiceAccount, the labels and the annotations of its backups. Otherwise the new Chroma gets the defaults, without
-spec.access. --image chooses another version. A version alone keeps the repository of the image.
+As a new Chroma: --name creates a single node, which is never more open than the original. If the original is still in
+the namespace, the new Chroma gets its settings, except for spec.service and spec.backup. Both accept the tokens in
+tokensSecret. The restore then has the ServiceAccount, the labels and the annotations of its backups. Otherwise the new
+Chroma gets tokens of its own. It always has a memory limit. --dry-run=client prints its manifest.
+--image chooses another version. A version alone keeps the repository of the image.
 
 To a second: with --at, the new volume gets the records as they were at the end of that second. If the time is newer
 than the last backup or step, the command backs up the running Chroma first. It never restores another time.
@@ -153,7 +156,19 @@ func (o *options) addFlags(command *cobra.Command) {
 }
 
 func (o *options) restore(ctx context.Context, snapshot string) error {
-	return o.Run(ctx, func(ctx context.Context) (change.Action, error) { return o.decide(ctx, snapshot) })
+	out := o.Streams.Out
+	if o.DryRun == "client" { // A file then gets only the manifest.
+		o.Streams.Out = o.Streams.ErrOut
+	}
+	var action change.Action
+	err := o.Run(ctx, func(ctx context.Context) (_ change.Action, err error) {
+		action, err = o.decide(ctx, snapshot)
+		return action, err
+	})
+	if err != nil || o.DryRun != "client" {
+		return err
+	}
+	return terminal.Document(out, terminal.YAML, action.Chroma.Object)
 }
 
 // readMoment reads --at.
@@ -187,13 +202,14 @@ func (o *options) decide(ctx context.Context, snapshot string) (change.Action, e
 		return change.Action{}, err
 	}
 	source := map[string]any{}
-	var original *unstructured.Unstructured
-	if from == namespace {
-		if original, err = client.Find(ctx, cluster.Chroma(), namespace, name); err != nil {
-			return change.Action{}, err
-		}
+	original, err := client.Find(ctx, cluster.Chroma(), from, name)
+	if err != nil && !apierrors.IsForbidden(err) {
+		return change.Action{}, err
 	}
-	if original != nil {
+	// near is the original if the new Chroma can use its Secrets and its ServiceAccount.
+	var near *unstructured.Unstructured
+	if original != nil && from == namespace {
+		near = original
 		if err := o.checkMethod(original); err != nil {
 			return change.Action{}, err
 		}
@@ -211,17 +227,20 @@ func (o *options) decide(ctx context.Context, snapshot string) (change.Action, e
 	if err := unstructured.SetNestedMap(object.Object, source, "spec", "storage", "source", "backup"); err != nil {
 		return change.Action{}, fmt.Errorf("cannot create the Chroma: %w", err)
 	}
-	o.setImage(object, original)
+	o.setImage(object, near)
 	size := cmp.Or(o.size, live.Text(object, "spec", "storage", "size"), sizeFor(live.BackupsOf(original).Complete))
 	_ = unstructured.SetNestedField(object.Object, size, "spec", "storage", "size") // storage is a map.
+	setMemory(object, original)
+	access := o.planAccess(ctx, object, original)
+	setField(object, "access", access.access)
 	action := change.Action{Chroma: object, Write: func(ctx context.Context) error { return o.Create(ctx, object) }}
 	if o.rewind != nil {
 		o.rewind.namespace, o.rewind.name, o.rewind.object = from, name, object
 		action = o.rewind.action()
 	}
 	o.awaitSource(ctx, &action)
-	action.Notes = append(action.Notes, stepsNotes(original, snapshot)...)
-	action.Notes = append(action.Notes, accessNotes(object, original)...)
+	action.Notes = append(action.Notes, stepsNotes(near, snapshot)...)
+	action.Notes = append(action.Notes, access.notes(object, original)...)
 	return action, nil
 }
 
@@ -286,23 +305,13 @@ func settingsOf(of *unstructured.Unstructured) map[string]any {
 	for _, field := range []string{"backup", "hibernate", "service", "crossplane", "resourceRef", "compositeDeletePolicy"} {
 		delete(spec, field)
 	}
-	// The default name of this Secret has the name of the Chroma, so the copy would look for another one.
-	if fields, protected := spec["access"].(map[string]any); protected && reconcile.Convert[chroma.Access](fields).RequiresTokens() {
-		if secret := reconcile.Convert[chroma.Access](fields).LimitedTokensSecretName(of.GetName()); secret != "" {
-			fields["limitedTokensSecret"] = map[string]any{"name": secret}
-		}
-	}
 	return spec
 }
 
-// accessNotes say what the clients of a new Chroma need. The original is nil if the new Chroma does not get its settings.
-func accessNotes(object, original *unstructured.Unstructured) []string {
-	if original == nil {
-		return []string{"the new Chroma gets no settings of the original. It has no spec.access, so it is open to everyone"}
+// setField of the spec. A nil value removes it.
+func setField[T any](object *unstructured.Unstructured, name string, value *T) {
+	unstructured.RemoveNestedField(object.Object, "spec", name)
+	if value != nil {
+		_ = unstructured.SetNestedField(object.Object, *reconcile.Convert[any](value), "spec", name) // spec is a map.
 	}
-	if secret := live.Text(object, "spec", "access", "tlsSecret", "name"); secret != "" {
-		return []string{fmt.Sprintf("clients check the name of the server. Add %s.%s.svc to the certificate in Secret %s",
-			chroma.ServiceName(object.GetName()), object.GetNamespace(), secret)}
-	}
-	return nil
 }

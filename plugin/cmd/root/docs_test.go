@@ -126,7 +126,7 @@ same permissions as the real change.
 - ` + "For a distributed Chroma, `restart` must patch the Chroma." + `
 - ` + "`delete --wait`" + ` of a distributed Chroma also lists its Objects.
 - ` + "`restore` needs `jobs` and must list `pods` for `--at`, and for a lost volume. With `--into`, it creates no Chroma." + `
-  ` + "For a Vald, it must also get `valdreleases` and `statefulsets`." + `
+  ` + "For a Vald, it must also get `valdreleases` and `statefulsets`. With `--name`, it lists `networkpolicies`, or the new Chroma gets tokens of its own." + `
 - ` + "`copy` needs no permission for two URLs. For a named Chroma, it must list `pods`, create `pods/portforward`, and get the Secret with the tokens." + `
   ` + "`copy --job` needs `jobs` and `pods/log` instead of the last two. The Job itself has no permissions." + `
   ` + "To list the tenants of a single node, `copy` asks the agent with a token, also with `--job`." + `
