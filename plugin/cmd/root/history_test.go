@@ -187,7 +187,8 @@ func TestHistorySendsOnlyDerivedToken(t *testing.T) {
 			reason: "The kubelet has not updated the agent's files yet.", inSecret: token + "0", code: exit.Error, want: "refuses the token from Secret demo-tokens",
 		},
 		"Forbidden": {
-			reason: "The user may not read the Secret.", inSecret: token, fault: fixture.Forbid("/secrets/"), code: exit.Error, want: "needs a token for the whole server",
+			reason: "The user may not read the Secret.", inSecret: token, fault: fixture.Forbid("/secrets/"), code: exit.Error,
+			want: "needs a token for the whole server",
 		},
 	}
 	for name, tc := range cases {
