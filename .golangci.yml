@@ -81,6 +81,7 @@ linters:
           - github.com/function-chroma/function-chroma/function/decider/vald/restarts$
           - github.com/function-chroma/function-chroma/function/decider/vald/values$
           - github.com/function-chroma/function-chroma/function/feature/backup$
+          - github.com/function-chroma/function-chroma/function/feature/clients$
           - github.com/function-chroma/function-chroma/function/feature/compaction$
           - github.com/function-chroma/function-chroma/function/feature/gateway$
           - github.com/function-chroma/function-chroma/function/shared/access$

@@ -245,7 +245,7 @@ BEFORE.distributed = $(if $(E2E_DISTRIBUTED_IMAGES),,$(error Set E2E_DISTRIBUTED
 TESTS.gitops = ^Test(GitOps|OwnComposition)
 TAG.gitops = gitops
 BEFORE.gitops = $(if $(E2E_ARGOCD),,$(error Set E2E_ARGOCD to a folder with argocd, application-crd.yaml and appproject-crd.yaml)) \
-  test/support/tools/build.sh $(BIN) source-controller kustomize-controller external-secrets function-patch-and-transform;
+  test/support/tools/build.sh $(BIN) source-controller kustomize-controller function-patch-and-transform;
 # The example of an HTTPRoute, with the real Traefik and cert-manager.
 TESTS.route = ^TestRoute
 TAG.route = route

@@ -1,4 +1,4 @@
-# A Chroma for a team: tokens, TLS, backups and the gateway. docs/start/tutorial.md creates its three Secrets.
+# A Chroma for a team: tokens, TLS, backups and the gateway. docs/start/tutorial.md creates its two Secrets.
 # Alerts are installed once for the whole cluster: see docs/guides/monitoring.md.
 apiVersion: chroma.chromadotnet.org/v1alpha1
 kind: Chroma
@@ -17,7 +17,8 @@ spec:
   maxMemory: 8Gi
   exactSearch: true
   access:
-    tokensSecret: {name: team-tokens}
+    clients:
+    - name: app # The Secret team-client-app gets its token, the address and the CA.
     tlsSecret: {name: team-tls}
   gateway: {replicas: 2}
   backup:

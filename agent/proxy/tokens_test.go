@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/internal/history"
+	"github.com/function-chroma/function-chroma/internal/token"
 	"github.com/function-chroma/function-chroma/test/support/mounted"
 )
 
@@ -81,5 +82,28 @@ func TestNamesNeedATokenForTheWholeServer(t *testing.T) {
 		if got := NewTokens(whole, test.limited, "", func(error) {}).OpensAllNames(withToken(test.token)); got != test.want {
 			t.Errorf("%s: want %t, got %t", name, test.want, got)
 		}
+	}
+}
+
+func TestIssuedTokensFollowTheirSecret(t *testing.T) {
+	folder := t.TempDir()
+	issue := func(issued ...token.Issued) {
+		data := map[string]string{}
+		for key, value := range token.IssuedData("jobs", issued) {
+			data[key] = string(value)
+		}
+		mounted.Secret(t, folder, data)
+	}
+	shop := token.Issued{Name: "shop", Token: "one", Tenant: "acme", ReadOnly: true}
+	issue(shop)
+	tokens := NewTokens("", "", folder, func(err error) { t.Error(err) })
+	if got, _ := tokens.current().client(withToken("one")); got != shop.Client() {
+		t.Errorf("want %+v, got %+v", shop.Client(), got)
+	}
+	issue()
+	tokens.files.last = time.Time{}
+	_, isShop := tokens.current().client(withToken("one"))
+	if jobs, isJobs := tokens.current().client(withToken("jobs")); isShop || !isJobs || jobs.Limited() || jobs.ReadOnly {
+		t.Errorf("want only the token of the Jobs, got %+v, and the shop: %t", jobs, isShop)
 	}
 }

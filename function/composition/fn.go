@@ -3,6 +3,7 @@ package composition
 
 import (
 	"context"
+	"crypto/rand"
 	"fmt"
 	"time"
 
@@ -33,8 +34,10 @@ type Function struct {
 	environment settings.Environment
 	defaults    definition.Defaults
 	now         func() time.Time
-	checker     Checker
-	readFile    func(path string) ([]byte, error)
+	// seed lasts as long as the process, so that a repeated request gets the same tokens.
+	seed     []byte
+	checker  Checker
+	readFile func(path string) ([]byte, error)
 }
 
 // Checker of the Postgres and the bucket of a distributed Chroma. It never blocks a call for long: a check can be pending.
@@ -46,7 +49,7 @@ func New(log logging.Logger, environment settings.Environment, now func() time.T
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the definitions of the API: %w", err)
 	}
-	return &Function{log: log, environment: environment, defaults: defaults, now: now}, nil
+	return &Function{log: log, environment: environment, defaults: defaults, now: now, seed: []byte(rand.Text() + rand.Text())}, nil
 }
 
 // CheckWith sets what checks Postgres and the bucket. Without it, all checks stay pending.
@@ -85,6 +88,7 @@ func (f *Function) run(ctx context.Context, req *fnv1.RunFunctionRequest, decide
 	if err != nil {
 		return nil, err
 	}
+	request.Seed = f.seed
 	result, err := decide(ctx, request)
 	if err != nil {
 		return nil, err

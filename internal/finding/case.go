@@ -42,7 +42,6 @@ const (
 
 // Cases of the spec, the server and the installation.
 const (
-	HasTokens          Case = "has-tokens"
 	LacksTokens        Case = "tokens-secret" // The fact is the name of the missing Secret.
 	InvalidName        Case = "invalid-name"
 	GrowingPVC         Case = "growing-pvc"

@@ -21,6 +21,7 @@ const (
 	UpgradeBlocked        ConditionType = "UpgradeBlocked"
 	Indexing              ConditionType = "Indexing"
 	GatewayReady          ConditionType = "GatewayReady"
+	ClientsReady          ConditionType = "ClientsReady"
 	GarbageCollected      ConditionType = "GarbageCollected"
 	Compacted             ConditionType = "Compacted"
 	SwitchPending         ConditionType = "SwitchPending"
@@ -82,6 +83,7 @@ func Conditions() []Condition {
 		{UpgradeBlocked, Impairs, onTrue, "Whether the function refuses or delays a change of the spec, for example another image. The running server continues."},
 		{Indexing, Impairs, onFalse, "Whether the compactors of distributed Chroma index all collections, and keep up with the writes."},
 		{GatewayReady, Impairs, onFalse, "Whether clients reach the server through the gateway, and the gateway has its Pods."},
+		{ClientsReady, Impairs, onFalse, "Whether the Secrets have the tokens of spec.access.clients, and no others."},
 		{GarbageCollected, Impairs, onFalse, "Whether the garbage collector of distributed Chroma deletes old versions from the bucket."},
 		{Compacted, Warns, onFalse, "Whether the last request to compact the volume erased all deleted data."},
 		{SwitchPending, Impairs, onTrue, "Whether old Valds still run although the ValdOperatorRelease no longer needs them."},

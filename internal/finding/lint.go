@@ -14,7 +14,7 @@ func Lint() []Entry {
 		check(UnusableValue, "The API server accepts a value, but a composed resource or the server cannot work well with it.", correct),
 		check(ImplausibleAmount, "An amount of CPU, memory or storage is far too small or too large.", "Check its unit."),
 		check(OpenToEveryone, "The Service can be reached from outside the cluster, and clients need no token.",
-			"Set spec.access.tokensSecret, or use the type ClusterIP."),
+			"Set spec.access.clients, or use the type ClusterIP."),
 		check(KeyWithoutValue, "The API server drops a key without a value, so a protection is off.", "Add the value."),
 		check(GeneratedName, "Backups belong to a name. An object with a generated name starts empty after a disaster.", "Set metadata.name."),
 		check(DoubtfulAnnotation, "An annotation has no effect, or does not belong in Git.", "Correct or remove it."),

@@ -149,6 +149,13 @@ const (
 	GatewayStopping      Reason = "GatewayStopping"
 	GatewayDisabled      Reason = "GatewayDisabled"
 
+	ClientSecretsWritten Reason = "ClientSecretsWritten" // spec.access.clients, in clients.go.
+	NoClients            Reason = "NoClients"
+	ClientsDisabled      Reason = "ClientsDisabled"
+	ClientSecretsPending Reason = "ClientSecretsPending"
+	ClientSecretTaken    Reason = "ClientSecretTaken"
+	ClientSecretRefused  Reason = "ClientSecretRefused"
+
 	VersionAllowed         Reason = "VersionAllowed" // Images and the data that they open, in data.go.
 	DowngradeAllowed       Reason = "DowngradeAllowed"
 	ProductChangeAllowed   Reason = "ProductChangeAllowed"

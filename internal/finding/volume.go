@@ -47,9 +47,7 @@ func Volume() []Entry {
 				"kubectl chroma restore latest --into <name> -n <namespace> --replace").when(HasBackup),
 			do("To find a backup from before the damage", "kubectl chroma backup list <name> -n <namespace>").when(HasRepository),
 			advise("Without a backup, rescue the readable records.").
-				then(do("To create a Chroma for them", "kubectl chroma create <name>-rescued -n <namespace> --apply")).unless(HasTokens),
-			advise("Without a backup, rescue the readable records.").
-				then(do("To create a Chroma with tokens for them", "kubectl chroma create <name>-rescued -n <namespace> --tokens --apply")).when(HasTokens),
+				then(do("To create a Chroma for them", "kubectl chroma create <name>-rescued -n <namespace> --apply")),
 			do("To copy them", "kubectl chroma copy <name> <name>-rescued -n <namespace> --all-tenants")).
 			because("The database has the records and Chroma's write-ahead log, so the agent cannot build it again. " +
 				"A damaged database never becomes a backup. Each start checks it again, until it passes or is replaced."),

@@ -72,7 +72,7 @@ spec:
     resourceRules:
     - apiGroups: ["", apps, batch, networking.k8s.io, policy, rbac.authorization.k8s.io, kubernetes.m.crossplane.io]
       apiVersions: ["*"]
-      resources: [configmaps, cronjobs, deployments, jobs, networkpolicies, objects, poddisruptionbudgets, pods, rolebindings, roles, serviceaccounts, services, statefulsets]
+      resources: [configmaps, cronjobs, deployments, jobs, networkpolicies, objects, poddisruptionbudgets, pods, rolebindings, roles, secrets, serviceaccounts, services, statefulsets]
       operations: [CREATE, UPDATE]
     # The API server evaluates the policy once for each Chroma in the namespace. Without this selector, 300 Chromas add 13 ms to
     # each write of Crossplane.

@@ -10,13 +10,15 @@ metadata:
     rbac.crossplane.io/aggregate-to-crossplane: "true"
 rules:
 # Composed resources. Crossplane also needs the verbs on the status. Without them, it reports each refused write as a missing
-# permission.
+# permission. Of the Secrets, the function asks only for its own, and for those that the spec of a Chroma names.
 - apiGroups: [""]
   resources:
   - configmaps
   - configmaps/status
   - pods
   - pods/status
+  - secrets
+  - secrets/status
   - serviceaccounts
   - serviceaccounts/status
   - services
@@ -63,14 +65,13 @@ rules:
   - valdreleases
   - valdreleases/status
   verbs: [get, list, watch, create, update, patch, delete]
-# Objects that the function reads. It asks only for Secrets that the spec of a Chroma names.
+# Objects that the function reads.
 - apiGroups: [""]
   resources:
   - limitranges
   - nodes
   - persistentvolumeclaims
   - resourcequotas
-  - secrets
   verbs: [get, list, watch]
 - apiGroups: [storage.k8s.io]
   resources:

@@ -25,7 +25,7 @@ func exposed(of subject) []manifest.Problem {
 		return nil
 	}
 	return []manifest.Problem{{Field: "spec.service.type", Warning: true, Message: "everyone who reaches this " + string(kind) +
-		" can read and delete the data. Set spec.access.tokensSecret, or use the type ClusterIP."}}
+		" can read and delete the data. Set spec.access.clients, or use the type ClusterIP."}}
 }
 
 // emptyProtections warns of a key without a value. The API server drops it, so the Chroma lacks what its author has asked for.

@@ -17,7 +17,7 @@ type secretUse int
 
 const (
 	notForTokens secretUse = iota
-	// withoutAccess: it would have the limited tokens, if the Chroma had spec.access.
+	// withoutAccess: it would have the limited tokens, if the Chroma required tokens.
 	withoutAccess
 	forWholeServer
 	forLimitedTokens
@@ -56,7 +56,7 @@ func ineffectiveTokens(of subject) []manifest.Problem {
 		return nil
 	case withoutAccess:
 		return []manifest.Problem{
-			{Message: "these tokens limit nobody: the Chroma has no spec.access, so every client gets in. Set spec.access.tokensSecret", Warning: true},
+			{Message: "these tokens limit nobody: the Chroma requires no tokens, so every client gets in. Set spec.access.clients", Warning: true},
 		}
 	case forWholeServer, forLimitedTokens:
 	}

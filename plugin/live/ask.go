@@ -112,6 +112,10 @@ func (v *View) askAbout(ctx context.Context, client *cluster.Client, change func
 		needsImage := c.Type == finding.DataRestored || c.Type == finding.ContinuousBackupReady
 		return needsImage && c.Message != ConditionOf(v.XR, string(c.Type)).Message
 	})
+	result.Conditions = slices.DeleteFunc(result.Conditions, func(c reconcile.Condition) bool { // The plugin reads no composed Secrets.
+		stored := finding.Reason(ConditionOf(v.XR, string(c.Type)).Reason)
+		return stored == finding.ClientSecretTaken || stored == finding.ClientSecretRefused
+	})
 	if ConditionOf(v.XR, string(finding.BackupReady)).Reason == string(finding.BackupCannotStart) {
 		result.Conditions = slices.DeleteFunc(result.Conditions, func(c reconcile.Condition) bool {
 			return c.Type == finding.BackupReady && c.Reason != finding.BackupCannotStart // The plugin reads no Jobs.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -38,6 +39,18 @@ func (a Access) Clients(ctx context.Context, client *cluster.Client, namespace s
 	}
 	limited, err := SecretData(ctx, client, namespace, a.LimitedTokens)
 	return token.Clients(whole, limited, token.IssuedClients(issued)...), cmp.Or(wholeErr, issuedErr, err)
+}
+
+// Sources of the tokens, as a part of a sentence.
+func (a Access) Sources() string {
+	var sources []string
+	if a.IssuedTokens != "" {
+		sources = append(sources, "from spec.access.clients")
+	}
+	if secrets := strings.Fields(a.Tokens + " " + a.LimitedTokens); len(secrets) > 0 {
+		sources = append(sources, "in Secret "+strings.Join(secrets, " or "))
+	}
+	return strings.Join(sources, ", or ")
 }
 
 // SecretOf a client.

@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/function-chroma/function-chroma/function/feature/clients"
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/finding"
@@ -78,9 +79,9 @@ func objectsOf(outcomes []*outcome) []*unstructured.Unstructured {
 	return append(composed, created...)
 }
 
-// plain is an object without the fields that the cluster sets.
+// plain is an object without the fields that the cluster sets, and without tokens.
 func plain(object *unstructured.Unstructured) *unstructured.Unstructured {
-	out := object.DeepCopy()
+	out := cmp.Or(clients.WithoutTokens(object), object.DeepCopy())
 	for _, path := range []string{
 		"status", "metadata.managedFields", "metadata.uid", "metadata.resourceVersion", "metadata.generation", "metadata.creationTimestamp",
 		"metadata.finalizers", "metadata.ownerReferences", "spec.nodeName", "spec.volumeName", "spec.clusterIP", "spec.clusterIPs",

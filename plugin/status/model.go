@@ -166,10 +166,10 @@ func accessOf(v *live.View) string {
 	switch {
 	case !access.RequiresTokens():
 		return "open to everyone who can reach the Service"
-	case slices.ContainsFunc(v.Clients, func(c token.Client) bool { return c.InLimitedSecret }):
-		return "only clients with a token in Secret " + access.Tokens + " or " + access.LimitedTokens
+	case !slices.ContainsFunc(v.Clients, func(c token.Client) bool { return c.InLimitedSecret }):
+		access.LimitedTokens = ""
 	}
-	return "only clients with a token in Secret " + access.Tokens
+	return "only clients with a token " + access.Sources()
 }
 
 func dataOf(of *chroma.Chroma) *v1.Data {

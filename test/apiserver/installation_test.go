@@ -72,9 +72,6 @@ func kindsOfOthers() []*extv1.CustomResourceDefinition {
 		open("monitoring.coreos.com", "v1", "PodMonitor", "podmonitors", extv1.NamespaceScoped),
 		open("kustomize.toolkit.fluxcd.io", "v1", "Kustomization", "kustomizations", extv1.NamespaceScoped),
 		open("argoproj.io", "v1alpha1", "Application", "applications", extv1.NamespaceScoped),
-		open("external-secrets.io", "v1", "ExternalSecret", "externalsecrets", extv1.NamespaceScoped),
-		open("external-secrets.io", "v1", "SecretStore", "secretstores", extv1.NamespaceScoped),
-		open("generators.external-secrets.io", "v1alpha1", "Password", "passwords", extv1.NamespaceScoped),
 		open("apiextensions.crossplane.io", "v2", "CompositeResourceDefinition", "compositeresourcedefinitions", extv1.ClusterScoped),
 		open("platform.example.org", "v1alpha1", "VectorStore", "vectorstores", extv1.NamespaceScoped),
 	)

@@ -97,6 +97,7 @@ func TestAccess(t *testing.T) {
 	check("http")
 	s.useLimitedToken("http", "acme")
 
+	access["clients"] = []any{map[string]any{"name": "listed"}}
 	access["tlsSecret"] = map[string]any{"name": "demo-tls"}
 	access["allowFrom"] = []any{map[string]any{"podSelector": map[string]any{}}}
 	protect(access, func() { s.apply(tlsSecret(t, "demo-tls")) })
@@ -109,6 +110,48 @@ func TestAccess(t *testing.T) {
 	log := s.kubectl("logs", "demo-1", "-c", "watch")
 	if !strings.Contains(log, `"client":"app"`) || strings.Contains(log, wholeToken) {
 		t.Errorf("want the client but not its token in the log:\n%s", log)
+	}
+	s.changeClients(access, func(token string) int { return request("https", token) })
+}
+
+// changeClients of a Chroma with TLS and the client "listed". Only the real Crossplane shows how it writes the Secrets.
+func (s *scene) changeClients(access map[string]any, request func(token string) int) {
+	s.Helper()
+	pod := s.pod("demo").UID
+	value := func(secret, key string) string {
+		return s.kubectl("get", "secret", secret, "-o", `go-template={{index .data "`+key+`" | base64decode}}`)
+	}
+	list := func(status, reason string, clients ...any) {
+		access["clients"] = append([]any{}, clients...)
+		s.apply(manifest("demo", "1.5.9", func(spec map[string]any) { spec["access"] = access }))
+		s.waitCondition("demo", "ClientsReady", status, reason)
+		// A changed Pod makes the kubelet update its Secrets at once.
+		s.kubectl("annotate", "pod", "demo-1", "--overwrite", "test="+reason)
+	}
+	answers := func(token string, want int) {
+		s.wait(fmt.Sprint("status ", want), patience, eachSecond(func() (string, bool) { got := request(token); return strconv.Itoa(got), got == want }))
+	}
+	s.waitCondition("demo", "ClientsReady", "True", "ClientSecretsWritten")
+	first := value("demo-client-listed", "CHROMA_TOKEN")
+	answers(first, http.StatusOK)
+	s.says(value("demo-client-listed", "CHROMA_SSL")+value("demo-client-listed", "ca.crt"), "true-----BEGIN CERTIFICATE")
+	s.says(s.chromaCommand(refused, "token", "revoke", "demo", "listed", "--yes"), "spec.access.clients")
+
+	list("True", "NoClients")
+	answers(first, http.StatusUnauthorized)
+	s.kubectl("wait", "--for=delete", "secret/demo-client-listed")
+	s.kubectl("create", "secret", "generic", "demo-client-taken", "--from-literal=CHROMA_TOKEN=theirs")
+	list("False", "ClientSecretTaken", map[string]any{"name": "listed"}, map[string]any{"name": "taken"})
+	s.kubectl("wait", "--for=create", "secret/demo-client-listed")
+	second := value("demo-client-listed", "CHROMA_TOKEN")
+	s.kubectl("annotate", "pod", "demo-1", "--overwrite", "test=again")
+	answers(second, http.StatusOK)
+	answers(first, http.StatusUnauthorized)
+	if value("demo-client-taken", "CHROMA_TOKEN") != "theirs" || s.pod("demo").UID != pod {
+		s.Error("the Secret of another owner was changed, or the server has restarted")
+	}
+	if public := s.kubectl("get", "chroma,events,pods", "-o", "yaml"); strings.Contains(public, first) || strings.Contains(public, second) {
+		s.Error("an object shows a token")
 	}
 }
 

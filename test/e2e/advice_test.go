@@ -262,6 +262,8 @@ var notAboutData = reasons{
 	finding.SettingsOutsideLimits, finding.SparseWritesUnfinished, finding.DataFormatUnknown, finding.BackupsAtRisk, finding.DataVersionUnknown,
 	finding.VersionRecordNewer, finding.ImageInvalid, finding.ImageNotAllowed, finding.ImageWithoutVersion, finding.VersionNotSupported,
 	finding.UnknownProduct, finding.ProductMismatch,
+	// The Secrets of clients.
+	finding.ClientSecretTaken, finding.ClientSecretRefused,
 	// The gateway.
 	finding.GatewayInvalid, finding.GatewayDegraded, finding.GatewayUnavailable, finding.GatewayPodsRefused, finding.GatewayRefused,
 	finding.GatewayNeedsAgent, finding.GatewayNeedsSecret,

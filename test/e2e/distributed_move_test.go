@@ -76,7 +76,7 @@ func TestDistributedMove(t *testing.T) {
 	in.waitCount(target.ID, want)
 
 	s.chromaCommand(fine, "restore", "latest", "--of=demo", "--name=restored", "--wait", "--timeout=30m")
-	restored := in.client("restored-rw", "")
+	restored := in.client("restored-rw", adminToken)
 	books, err = restored.Collection(t.Context(), "books")
 	s.must(err)
 	if got, err := restored.Count(t.Context(), books.ID); got != backedUp {
@@ -91,7 +91,8 @@ func (in *installation) createFor(vectors, dimension int) {
 	in.createBackupSecret()
 	in.secret("demo-postgres", map[string]any{"username": "chroma", "password": postgresPassword})
 	in.secret("demo-storage", map[string]any{"accessKeyId": storeKey, "secretAccessKey": storeSecret})
-	in.chromaCommand(fine, "create", "demo", "--apply", "--mode=distributed", "--image="+version.Commit,
+	in.secret("demo-tokens", map[string]any{"admin": adminToken})
+	in.chromaCommand(fine, "create", "demo", "--apply", "--tokens", "--mode=distributed", "--image="+version.Commit,
 		fmt.Sprint("--vectors=", vectors), fmt.Sprint("--dimension=", dimension), "--postgres="+postgresHost+"?sslmode=disable",
 		"--bucket="+bucket, "--s3-endpoint="+storeEndpoint, "--backup-secret=demo-backup", "--schedule=0 3 1 1 *")
 	in.logf("RESULT the limits are %s", in.kubectl("get", "chroma/demo", "-o", "jsonpath={.spec.distributed..limits}"))

@@ -22,7 +22,7 @@ import (
 // TestGitOps tells one story under the real Argo CD and the real Flux, with the files of examples/gitops.
 func TestGitOps(t *testing.T) {
 	t.Run("Story", func(t *testing.T) {
-		newScene(t, 0).startExternalSecrets()
+		newScene(t, 0).pushCurl()
 		withEachTool(t, tellStory)
 	})
 	t.Run("Vald", func(t *testing.T) { withEachTool(t, syncVald) })
@@ -96,12 +96,10 @@ func tellStory(t *testing.T, tool gitTool, port string) {
 func (st story) firstSync() {
 	files, err := filepath.Glob(filepath.Join(st.root, "examples/gitops/application/*.yaml"))
 	st.must(err)
-	// The operator of the Secrets runs on the node, which does not know the names of Services.
-	here := strings.NewReplacer("team-a", st.namespace, "https://kubernetes.default", st.config.Host)
 	for _, file := range files {
 		text, err := os.ReadFile(file)
 		st.must(err)
-		st.git.write(filepath.Base(file), here.Replace(string(text)))
+		st.git.write(filepath.Base(file), strings.ReplaceAll(string(text), "team-a", st.namespace))
 	}
 	st.git.replace("chroma.yaml", "  resources:\n", "  resources:\n    requests: {cpu: 20m, memory: 64Mi}\n")
 	st.git.replace("chroma.yaml", "    size: 1Gi\n", "    size: 1Gi\n    storageClass: "+st.namespace+`
@@ -142,34 +140,24 @@ func (st story) answers(token, tenant, database string, want int) {
 
 func (st story) addAndRevokeTenant() {
 	asBlog := strings.NewReplacer("shop", "blog", "acme", "press")
-	before := st.git.read("clients.yaml")
+	const shop = "    - {name: shop, tenant: acme, database: shop}\n"
+	pod := st.pod("demo").UID
 	st.git.write("blog.yaml", asBlog.Replace(st.git.read("shop.yaml")))
-	var clients strings.Builder
-	for line := range strings.Lines(before) {
-		clients.WriteString(line)
-		if strings.Contains(line, "shop") && !strings.HasPrefix(line, "#") {
-			clients.WriteString(asBlog.Replace(line))
-		}
-	}
-	st.git.write("clients.yaml", clients.String())
+	st.git.replace("chroma.yaml", shop, shop+asBlog.Replace(shop))
 	st.push("Add the blog", syncHealthy)
 	st.queried("blog")
-	blog := st.token("blog-chroma", "CHROMA_TOKEN")
+	blog := st.token("demo-client-blog", "CHROMA_TOKEN")
 	st.answers(blog, "acme", "shop", http.StatusForbidden)
 
-	st.says(st.shown(unhealthy, "token", "revoke", "demo", "blog", "--yes"), "ExternalSecret demo-limited-tokens", "remove the key blog")
-	st.kubectl("wait", "--for=jsonpath={.data.blog}", "secret/demo-limited-tokens")
-	if _, err := st.c.via("demo-rw", blog).In("press", "blog").Collections(st.Context()); statusOfAnswer(err) != http.StatusUnauthorized {
-		st.Errorf("want a refusal although the token is back in its Secret, got the error %v", err)
-	}
-	st.shown(fine, "restart", "demo", "--yes", "--wait")
-	st.answers(blog, "press", "blog", http.StatusOK)
-	st.git.write("clients.yaml", before)
-	st.push("Revoke the blog", syncHealthy)
-	st.answers(blog, "press", "blog", http.StatusUnauthorized)
-	st.answers(st.token("demo-tokens", "admin"), "press", "blog", http.StatusOK)
+	st.says(st.shown(refused, "token", "revoke", "demo", "blog", "--yes"), "spec.access.clients")
+	st.git.replace("chroma.yaml", asBlog.Replace(shop), "")
 	st.git.git("rm", "--quiet", "blog.yaml")
 	st.push("Remove the blog", syncHealthy)
+	st.answers(blog, "press", "blog", http.StatusUnauthorized)
+	st.answers(st.token("demo-issued-tokens", "system.admin"), "press", "blog", http.StatusOK)
+	if st.pod("demo").UID != pod {
+		st.Error("a client has restarted the server")
+	}
 }
 
 func (st story) refuseDowngrade() {
@@ -203,7 +191,7 @@ func (st story) hibernate() {
 }
 
 func (st story) compactAndRestore() {
-	admin := st.c.via("demo-rw", st.token("demo-tokens", "admin"))
+	admin := st.c.via("demo-rw", st.token("demo-issued-tokens", "system.admin"))
 	st.c.data = dataset.Data{dataset.Default("plain"): st.c.data[dataset.Default("plain")]}
 	st.must(st.c.data.Load(st.Context(), admin))
 	st.shown(fine, "compact", "demo", "--yes", "--wait")
@@ -219,15 +207,15 @@ func (st story) compactAndRestore() {
 // hasData uses the current tokens.
 func (st story) hasData() {
 	st.Helper()
-	admin := st.token("demo-tokens", "admin")
+	admin := st.token("demo-issued-tokens", "system.admin")
 	st.answers(admin, "press", "blog", http.StatusOK)
-	st.answers(st.token("shop-chroma", "CHROMA_TOKEN"), "acme", "shop", http.StatusOK)
+	st.answers(st.token("demo-client-shop", "CHROMA_TOKEN"), "acme", "shop", http.StatusOK)
 	st.wantData(st.c.via("demo-rw", admin), st.c.data)
 }
 
 // loseNamespace while the tool is suspended, as docs/guides/disasters.md says. The same commit brings all back, with new tokens.
 func (st story) loseNamespace() {
-	old := st.token("shop-chroma", "CHROMA_TOKEN")
+	old := st.token("demo-client-shop", "CHROMA_TOKEN")
 	st.suspend()
 	st.c.loseNamespace()
 	st.resume()
@@ -239,15 +227,14 @@ func (st story) loseNamespace() {
 }
 
 func (st story) replaceAndRevokeLastToken() {
-	leaked := st.token("shop-chroma", "CHROMA_TOKEN")
-	st.shown(unhealthy, "token", "revoke", "demo", "shop", "--yes")
-	st.kubectl("delete", "secret", "shop-chroma")
+	leaked := st.token("demo-client-shop", "CHROMA_TOKEN")
+	st.git.replace("chroma.yaml", "database: shop}", "database: shop, rotation: 1}")
+	st.push("Rotate the token", syncHealthy)
 	st.answers(leaked, "acme", "shop", http.StatusUnauthorized)
-	st.kubectl("wait", "--for=create", "secret/shop-chroma")
-	next := st.token("shop-chroma", "CHROMA_TOKEN")
+	next := st.token("demo-client-shop", "CHROMA_TOKEN")
 	st.answers(next, "acme", "shop", http.StatusOK)
 
-	st.git.git("rm", "--quiet", "clients.yaml")
+	st.git.replace("chroma.yaml", "  access:\n    clients:\n    - {name: shop, tenant: acme, database: shop, rotation: 1}\n", "")
 	st.push("Revoke the last client", syncHealthy)
 	st.answers(next, "acme", "shop", http.StatusUnauthorized)
 }

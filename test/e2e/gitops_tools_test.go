@@ -40,11 +40,9 @@ var (
 	kindKustomization = kindOf("kustomize.toolkit.fluxcd.io", "v1", "kustomizations", "Kustomization")
 )
 
-// startExternalSecrets also pushes the image of the example's application.
-func (s *scene) startExternalSecrets() {
+// pushCurl is the image of the example's application.
+func (s *scene) pushCurl() {
 	s.Helper()
-	s.installDefinitions("external-secrets", "deploy/crds/bundle.yaml")
-	s.startController(filepath.Join(s.binaries, "external-secrets"), "--metrics-addr=0")
 	curl, err := images.Shell(s.Context(), "curl", "sed")
 	s.must(err)
 	image, err := curl.Build()

@@ -120,6 +120,7 @@ func (s *sizedScene) fill() {
 	s.must(yaml.Unmarshal([]byte(s.chromaCommand(fine, "create", "demo", "--vectors", strconv.Itoa(s.records),
 		"--dimension", strconv.Itoa(sizedDimension), "--document-bytes", strconv.Itoa(sizedDocumentBytes))), &manifest))
 	s.resultf("create gives %v", manifest["spec"])
+	manifest = manifest.With("spec.access", map[string]any{"allowAnonymous": true})
 	s.makeVolumesOf("local", "100Gi", 1)
 	folder, loaded := s.folderOf(""), filepath.Join(os.Getenv("LOADED"), strconv.Itoa(s.records))
 	s.Cleanup(func() { s.must(os.RemoveAll(folder)) })

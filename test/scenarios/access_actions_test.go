@@ -17,8 +17,10 @@ var kindSecret = corev1.SchemeGroupVersion.WithKind("Secret")
 
 func (r *run) switchAccess(*choice) bool {
 	of := &chroma.Chroma{}
-	if r.spec.Spec.Access == nil {
+	if !r.spec.Spec.Access.RequiresTokens() {
 		withAccess(of)
+	} else if r.hadClients {
+		of.Spec.Access = &chroma.Access{AllowAnonymous: true}
 	}
 	r.spec.Spec.Access = of.Spec.Access
 	return r.applySpec()
@@ -39,7 +41,7 @@ func (r *run) createSecret() bool {
 }
 
 func (r *run) lacksSecret() bool {
-	return r.spec.Spec.Access != nil && r.Get(kindSecret, namespace, tokensSecret) == nil
+	return r.spec.Spec.Access != nil && r.spec.Spec.Access.TokensSecret.Name != "" && r.Get(kindSecret, namespace, tokensSecret) == nil
 }
 
 // controlAccess of a server, or open it. The agent works again.
@@ -57,7 +59,8 @@ func (r *run) needsRestart() bool {
 
 // checkAccess is rule 13: with spec.access, no new server is open to everyone.
 func (o *oracle) checkAccess(c store.Change) {
-	if seen := o.seen.read(); seen.chroma.Spec.Access != nil && seen.pod.pod == "" && !protected(decode[corev1.Pod](o.w.t, c.After)) {
+	o.checkStaysClosed(decode[corev1.Pod](o.w.t, c.After))
+	if seen := o.seen.read(); seen.chroma.Spec.Access.RequiresTokens() && seen.pod.pod == "" && !protected(decode[corev1.Pod](o.w.t, c.After)) {
 		o.violatef(ruleAccess, "Pod %s is open to everyone", c.After.GetUID())
 	}
 }

@@ -41,7 +41,7 @@ func (w *world) addSecret(name string) {
 // protected says whether the server in a Pod listens on localhost only, and no proxy lets in clients without a token.
 func protected(pod *corev1.Pod) bool {
 	isOpenProxy := func(c corev1.Container) bool {
-		return c.Name == "watch" && !slices.Contains(c.Args, "--tokens=/tokens")
+		return c.Name == "watch" && !slices.Contains(c.Args, "--tokens=/tokens") && !slices.Contains(c.Args, "--issued-tokens=/issued-tokens")
 	}
 	return slices.Contains(pod.Spec.Containers[0].Env, corev1.EnvVar{Name: "CHROMA_LISTEN_ADDRESS", Value: "127.0.0.1"}) &&
 		!slices.ContainsFunc(pod.Spec.Containers, isOpenProxy)

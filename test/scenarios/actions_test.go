@@ -40,6 +40,8 @@ type run struct {
 	served map[types.UID]server
 	// random says that this is a random sequence, and no story.
 	random bool
+	// hadClients says that only allowAnonymous opens the server.
+	hadClients bool
 	// backed says that Chromas are claims here.
 	backed bool
 	// policy is the most memory that an admission policy allows a Pod. Zero: there is none.
@@ -100,6 +102,7 @@ func disturbances() []action {
 		{8, action{"spec: hibernate", (*run).switchHibernation}},
 		{8, action{"spec: backup", (*run).switchBackup}},
 		{12, action{"spec: access", (*run).switchAccess}},
+		{40, action{"spec: clients", (*run).editClients}},
 		{8, action{"spec: allowFrom", (*run).switchAllowFrom}},
 		{16, action{"spec: gateway", (*run).switchGateway}},
 		{8, action{"gateway that does not work", (*run).breakGateway}},

@@ -75,7 +75,7 @@ func (r *run) clonePVC(c *choice) bool {
 
 // startWithoutAgent after a user deleted the Pod. With spec.access, no server starts without the agent.
 func (r *run) startWithoutAgent(c *choice) bool {
-	return r.spec.Spec.Access == nil && r.startWithout(pick(c, agentFaults()))
+	return !r.spec.Spec.Access.RequiresTokens() && r.startWithout(pick(c, agentFaults()))
 }
 
 // startWithout an agent that works. Rule 10: the server starts within a minute.

@@ -73,6 +73,7 @@ func (f *mistaken) RunFunction(_ context.Context, req *fnv1.RunFunctionRequest) 
 		return nil, err
 	}
 	f.defaults.Default(request.XR.Object)
+	request.Seed = []byte("seed")
 	w := see(request)
 	if f.observe != nil {
 		f.observe(w)
@@ -673,6 +674,29 @@ func mutants() map[string]mutant {
 			answer: func(w *seen, a *reconcile.Result) {
 				if w.Observed[chroma.RoleGateway] != nil {
 					send(a, chroma.RoleNetworkPolicy, access.NetworkPolicy("demo", namespace, w.chroma.Spec.Access.AllowFrom))
+				}
+			},
+		},
+		"WriteSecretsAtAnyVersion": {
+			reason: "A stale cache still shows the token of a client that was removed and added again.", breaks: ruleTokens, agent: true,
+			story: func(r *run) {
+				app := []chroma.Client{{Name: "app"}}
+				r.spec.Spec.Access = &chroma.Access{Clients: app}
+				r.create(image159)
+				r.FreezeCaches(kindSecret)
+				for _, clients := range [][]chroma.Client{{}, app} {
+					r.spec.Spec.Access.Clients = clients
+					r.did(r.applySpec())
+					r.Advance(time.Minute)
+				}
+			},
+			answer: func(_ *seen, a *reconcile.Result) {
+				for i, resource := range a.Resources {
+					if resource.Role == chroma.RoleIssuedTokens {
+						manifest := *reconcile.Convert[map[string]any](resource.Manifest)
+						unstructured.RemoveNestedField(manifest, "metadata", "resourceVersion")
+						a.Resources[i].Manifest = manifest
+					}
 				}
 			},
 		},

@@ -60,6 +60,7 @@ type oracle struct {
 	mostDisk, mostMemory int64
 	// lostWrites says that the volume has gone back behind a backup, and that the user has not chosen yet.
 	lostWrites bool
+	tokens     tokenHistory
 	// muted while the cluster is restored.
 	muted      bool
 	violations violations
@@ -146,7 +147,7 @@ func newOracle(w *world, counts map[string]int) *oracle {
 	return &oracle{
 		w: w, counts: counts, histories: map[types.UID]*history{}, composedPods: map[types.UID]*composedPod{}, accepted: map[string]bool{},
 		pinned: map[types.UID]string{}, foreign: map[types.UID]bool{}, seen: &observation{}, observations: map[types.UID]*observation{},
-		compactRestarts: map[string]bool{}, stalled: map[types.UID]bool{}, givenUp: map[types.UID]bool{},
+		compactRestarts: map[string]bool{}, stalled: map[types.UID]bool{}, givenUp: map[types.UID]bool{}, tokens: newTokenHistory(),
 	}
 }
 
@@ -238,6 +239,7 @@ func (o *oracle) noteTrueState() {
 // changed is called after every single write.
 func (o *oracle) changed(c store.Change) {
 	o.forgetCompacts(c)
+	o.checkTokens(c)
 	if o.muted {
 		return
 	}
@@ -440,7 +442,7 @@ func (o *oracle) stopped(c store.Change) {
 	if class := of.Spec.PriorityClassName; class != "" && !o.seen.classes[class] {
 		o.violatef(ruleRefusalStopsNothing, "a Pod was stopped for one of a class that does not exist")
 	}
-	if of.Spec.Access != nil && !o.seen.controlled {
+	if of.Spec.Access.RequiresTokens() && !o.seen.controlled {
 		o.violatef(ruleRefusalStopsNothing, "a Pod was stopped for one that cannot control the access")
 	}
 	if !o.seen.memory.allow(of.Spec.Resources) {

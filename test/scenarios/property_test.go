@@ -361,7 +361,7 @@ func (r *run) end(c *choice) {
 	if r.spec.Spec.PriorityClassName == absentClass {
 		r.spec.Spec.PriorityClassName = ""
 	}
-	if r.spec.Spec.Access != nil || r.spec.Spec.Storage.Source != nil {
+	if r.spec.Spec.Access.RequiresTokens() || r.spec.Spec.Storage.Source != nil {
 		r.setAgent("Enabled")
 	}
 	r.applySpec()
@@ -387,6 +387,7 @@ func (r *run) rest(t fataler, c *choice) {
 	}
 	r.checkMetadata()
 	r.checkGateway()
+	r.checkClients()
 	r.check(t)
 }
 
@@ -465,7 +466,7 @@ func (r *run) serves(image string) bool {
 	blocked := r.because(finding.UpgradeBlocked)
 	edited := blocked == finding.DataVersionUnknown || outcomeOf(blocked) == imageRefused // Another image runs in the Pod.
 	return status == "True" && !edited && r.running("demo") != "" && pod.GetAnnotations()[chroma.AnnotationWantedImage] == image && r.reachable() &&
-		protected(pod) == (r.spec.Spec.Access != nil)
+		protected(pod) == r.spec.Spec.Access.RequiresTokens()
 }
 
 // reachable says whether clients find the Pod through the Service, and a restarted server its data.

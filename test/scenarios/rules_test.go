@@ -30,6 +30,7 @@ const (
 	ruleRestoreHolds
 	ruleCeilings
 	ruleLostWrites
+	ruleTokens
 )
 
 // A violation of a rule.

@@ -12,6 +12,13 @@ const (
 	ReaderPrefix = "reader."
 )
 
+// Roles of the Secrets for spec.access.clients.
+const (
+	RoleIssuedTokens = "issued-tokens"
+	// RoleClientPrefix and the name of a client are the role of its Secret.
+	RoleClientPrefix = "client-secret."
+)
+
 // Access says who can use the server, or the frontends of a distributed Chroma. With clients or tokensSecret, each request needs a token.
 // The agent in the Pod checks the tokens.
 //

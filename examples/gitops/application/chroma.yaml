@@ -1,4 +1,4 @@
-# A Chroma whose clients come from Git. The folder needs the External Secrets Operator 0.16 or later: see docs/guides/tenants.md.
+# A Chroma whose clients come from Git. No token is in Git: see docs/guides/tenants.md.
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -17,4 +17,5 @@ spec:
     limits: {memory: 2Gi}
   exactSearch: true
   access:
-    tokensSecret: {name: demo-tokens}
+    clients:
+    - {name: shop, tenant: acme, database: shop}

@@ -1,25 +1,5 @@
-# An application. Its Secret has the same keys as that of `kubectl chroma token create --secret`.
-apiVersion: external-secrets.io/v1
-kind: ExternalSecret
-metadata:
-  name: shop-chroma
-  namespace: team-a
-spec:
-  refreshPolicy: CreatedOnce
-  dataFrom:
-  - sourceRef:
-      generatorRef: {apiVersion: generators.external-secrets.io/v1alpha1, kind: Password, name: token}
-  target:
-    template:
-      data:
-        CHROMA_HOST: demo-rw.team-a.svc
-        CHROMA_PORT: "8000"
-        CHROMA_SSL: "false"
-        CHROMA_TENANT: acme
-        CHROMA_DATABASE: shop
-        CHROMA_TOKEN: '{{ .password }}'
----
 # This Job stands for your Deployment. It writes a record and searches for it.
+# The function composes its Secret, because chroma.yaml lists the client shop.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -33,7 +13,7 @@ spec:
       - name: client
         image: docker.io/curlimages/curl:8.14.1
         envFrom:
-        - secretRef: {name: shop-chroma}
+        - secretRef: {name: demo-client-shop}
         command: [sh, -ec]
         args:
         - |

@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"bytes"
 	"fmt"
 	"strings"
 
@@ -33,6 +34,9 @@ func narrowerOf(reads map[string][]string) Narrower {
 	}
 	answer := func(out, entry []byte) []byte {
 		question, _ := sole(entry, fieldKey)
+		if dot := bytes.IndexByte(question, '.'); dot >= 0 {
+			question = question[:dot+1]
+		}
 		if narrowed, is := answers[string(question)]; is {
 			return narrowed(out, entry)
 		}
@@ -93,12 +97,16 @@ func isReadWhole(object []byte) bool {
 	return looksUpVald || text(object, "apiVersion") == "apps/v1"
 }
 
+// escapedDot stands for the dot of a key while a path is split.
+const escapedDot = "\x00"
+
 // pathsOf changes the fields of a Struct: those at the end of a path by one change, those beside the paths by another. In a
 // list, a path applies to each item.
 func pathsOf(others, end change, paths ...string) change {
 	below := map[string][]string{}
 	for _, path := range paths {
-		name, rest, _ := strings.Cut(path, ".")
+		name, rest, _ := strings.Cut(strings.ReplaceAll(path, `\.`, escapedDot), ".")
+		name = strings.ReplaceAll(name, escapedDot, ".")
 		below[name] = append(below[name], rest)
 	}
 	fields := make(map[string]change, len(below))

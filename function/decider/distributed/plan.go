@@ -76,6 +76,7 @@ func newSystem(w world) (system, error) {
 	s.backups, backupsErr = observeBackups(w, protocol.State{Input: in})
 	if in.Content != nil {
 		maps.Copy(in.Content, s.door.contents())
+		maps.Copy(in.Content, w.clients().Contents())
 		maps.Copy(in.Content, s.backups.Contents())
 		maps.Copy(in.Content, s.restore.Contents())
 	}

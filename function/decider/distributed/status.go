@@ -24,6 +24,7 @@ func (s system) status(server finding.Finding, repairs map[string]repair, retrie
 		ObservedGeneration: s.chroma.GetGeneration(),
 		Version:            s.runningVersion(),
 		Components:         s.components(),
+		IssuedTokensSecret: s.clients().IssuedTokensSecret(),
 		Retries:            retries,
 		Restart:            s.restart(),
 		PassedChecks:       s.health.passedChecks(),

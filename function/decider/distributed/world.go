@@ -14,6 +14,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/decider/distributed/chart"
+	"github.com/function-chroma/function-chroma/function/feature/clients"
 	"github.com/function-chroma/function-chroma/function/shared/protocol"
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
 )
@@ -58,6 +59,7 @@ func observe(request reconcile.Request, checks Checks) (world, error) {
 			w.workloads[component.Name] = observed
 		}
 	}
+	w.chroma.Spec.Access = clients.EffectiveAccess(w.chroma, request, w.servedAccess())
 	for question, found := range request.Required {
 		if !found.Answered || !strings.HasPrefix(question, askPodsPrefix) {
 			continue

@@ -2,6 +2,7 @@ package distributed
 
 import (
 	"maps"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -42,7 +43,7 @@ func (s system) input() protocol.Input {
 // an object of another step would undo what that step changes. Our objects have a label, which a user may have removed.
 func (s system) composes(role string) bool {
 	return s.Marked(role, v1alpha1.LabelChroma, s.Name) || isMigration(role) || knownRoles()[role] ||
-		restore.Composes(role)
+		restore.Composes(role) || role == v1alpha1.RoleIssuedTokens || strings.HasPrefix(role, v1alpha1.RoleClientPrefix)
 }
 
 // refusedWrite names the first object that the API server refuses. Writes that wait for another reason do not count.

@@ -18,6 +18,11 @@ func (w world) needsProxy() bool { return w.chroma.Spec.Access.OfProxy() != nil 
 
 // withoutAccess says why a new Pod could not control the access. None: it could, or need not.
 func (w world) withoutAccess() finding.Finding {
+	return finding.First(w.withoutProxy(), w.clients.Obstacle(w.State))
+}
+
+// withoutProxy says why a new Pod could not get the proxy that it needs.
+func (w world) withoutProxy() finding.Finding {
 	agent, failed := w.settings.Agent, w.memory.refusals.agent
 	known := w.answered(workload.AgentQuestions(agent))
 	switch {

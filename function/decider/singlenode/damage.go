@@ -8,7 +8,6 @@ import (
 // DamageFinding says that the database of a Chroma is damaged. Its first fix depends on whether there is a backup.
 func DamageFinding(of *chroma.Chroma, latest *chroma.BackupStatus, detail string) finding.Finding {
 	facts := finding.Facts{}
-	facts.Set(finding.HasTokens, of.EffectiveAccess().RequiresTokens())
 	facts.Set(finding.HasRepository, of.Spec.Backup != nil)
 	facts.Set(finding.HasBackup, of.Spec.Backup != nil && latest != nil)
 	return finding.Finding{Reason: finding.DatabaseDamaged, Detail: detail, Facts: facts}

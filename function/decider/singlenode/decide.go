@@ -107,7 +107,7 @@ func (d decision) result() (reconcile.Result, error) {
 	ofAgent := d.serverForOutdated().Decide(d.featureInput(finding.RestartPending), d.answers)
 	merged := feature.Merge(
 		ofServer, ofRestore, ofBackups, ofContinuous, ofGateway, ofHistory, ofCompaction, ofGrowth, ofAgent,
-		d.retireFormerObjects(),
+		d.clients.Decide(d.featureInput(finding.ClientsReady)), d.retireFormerObjects(),
 	)
 
 	plan, err := d.Plan(restored.CloseServices(merged.Resources, chroma.RoleService))
@@ -116,6 +116,7 @@ func (d decision) result() (reconcile.Result, error) {
 	}
 	next.backups, next.restore = attempts, restored
 	next.compactions, next.growth = compactions, grown
+	next.issuedTokens = d.clients.IssuedTokensSecret()
 	next.refusals.writes = plan.Retries
 	next.phase = phaseOf(server, d.memory.wasReady())
 	ready := server.Reason == finding.PodReady

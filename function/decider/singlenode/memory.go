@@ -46,6 +46,8 @@ type memory struct {
 	compactions compaction.Results
 	growth      growth.Remembered
 	refusals    refusals
+	// issuedTokens is the Secret with the tokens of the clients. Empty: the function issues none.
+	issuedTokens string
 
 	phase      chroma.Phase
 	endpoint   string
@@ -121,11 +123,12 @@ func decodeMemory(status chroma.ChromaStatus) memory {
 		growth: growth.Remembered{
 			Sizes: ptr.Deref(status.Sizes, chroma.Sizes{}), Kill: status.LastKill, Cleanup: status.LastCleanup,
 		},
-		phase:      status.Phase,
-		endpoint:   status.Endpoint,
-		generation: status.ObservedGeneration,
-		conditions: feature.Conditions(status.Conditions),
-		stored:     status,
+		issuedTokens: status.IssuedTokensSecret,
+		phase:        status.Phase,
+		endpoint:     status.Endpoint,
+		generation:   status.ObservedGeneration,
+		conditions:   feature.Conditions(status.Conditions),
+		stored:       status,
 	}
 	others := m.refusals.byRole()
 	for _, retry := range status.Retries {
@@ -156,6 +159,7 @@ func (m memory) encode() *chroma.ChromaStatus {
 	if m.growth.Sizes != (chroma.Sizes{}) {
 		status.Sizes = &m.growth.Sizes
 	}
+	status.IssuedTokensSecret = m.issuedTokens
 	status.Retries = m.refusals.encode()
 	return status
 }

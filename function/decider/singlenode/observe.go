@@ -14,6 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/decider/singlenode/objects"
 	"github.com/function-chroma/function-chroma/function/decider/singlenode/pvc"
 	"github.com/function-chroma/function-chroma/function/feature/backup"
+	"github.com/function-chroma/function-chroma/function/feature/clients"
 	"github.com/function-chroma/function-chroma/function/feature/continuous"
 	"github.com/function-chroma/function-chroma/function/feature/gateway"
 	"github.com/function-chroma/function-chroma/function/feature/restore"
@@ -61,6 +62,7 @@ type world struct {
 	// rules are the quotas and LimitRanges of the namespace.
 	rules admission.Rules
 
+	clients    clients.Clients
 	gateway    gateway.Gateway
 	backups    backup.Backups
 	continuous continuous.Backup
@@ -80,6 +82,7 @@ func observe(request reconcile.Request) (world, error) {
 	w.facts = Facts(w.chroma)
 	w.memory = decodeMemory(status)
 	w.limitOfSpec, w.chroma.Spec.Resources = memoryLimitIn(w.chroma.Spec), grownResources(w.chroma)
+	w.readClients(request)
 	w.chroma.Status = chroma.ChromaStatus{}
 	w.namesPod = namesPod(request.XR, chroma.PodName(name))
 	w.Owner = protocol.OwnerOf(request, chroma.LabelChroma, name)
@@ -113,6 +116,7 @@ func observe(request reconcile.Request) (world, error) {
 	if err := w.readServer(); err != nil {
 		return world{}, err
 	}
+	w.readClients(request) // The Pod is known now.
 	w.convertStored()
 	return w, w.readFeatures()
 }
@@ -143,6 +147,15 @@ func (w *world) readServer() error {
 		reconcile.DecodeOptional(w.answers[askStorageClass].Object(), &w.storageClass),
 		rulesErr, neighboursErr,
 	)
+}
+
+// readClients gives the spec the access that is in effect, so that no other step can open a server that has had clients.
+func (w *world) readClients(request reconcile.Request) {
+	w.chroma.Spec.Access = clients.EffectiveAccess(w.chroma, request, w.servedAccess())
+	w.clients = clients.Clients{
+		Name: request.Name, Namespace: request.Namespace, Service: chroma.ServiceName(request.Name),
+		Access: w.chroma.Spec.Access, Served: w.servedAccess(), Seed: request.Seed,
+	}
 }
 
 func (w *world) readRestore(request reconcile.Request) (err error) {

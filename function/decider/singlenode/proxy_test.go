@@ -84,7 +84,7 @@ func TestProxyThatDoesNotServe(t *testing.T) {
 			if got := w.agentTrouble(); (got != "") != tc.givesWay {
 				t.Errorf("agentTrouble(): want a Pod without the agent: %t, got %q", tc.givesWay, got)
 			}
-			w.chroma.Spec.Access = &chroma.Access{}
+			w.chroma.Spec.Access = &chroma.Access{Clients: []chroma.Client{}}
 			if got := w.proxyFinding().Reason; w.agentTrouble() != "" || (got == finding.ProxyFailed) != tc.givesWay {
 				t.Errorf("with tokens: want the agent kept, and ProxyFailed: %t, got %q", tc.givesWay, got)
 			}

@@ -39,7 +39,7 @@ func (w world) serverTable() feature.Table {
 // table returns all composed resources, also those of the features.
 func (w world) table() feature.Table {
 	return slices.Concat(
-		w.serverTable(), w.backups.Table(), w.continuous.Table(), w.restore.Table(), w.gateway.Table(),
+		w.serverTable(), w.backups.Table(), w.continuous.Table(), w.restore.Table(), w.gateway.Table(), w.clients.Table(),
 		w.writers.FormerTable(w.chroma.GetName()),
 	)
 }
@@ -47,6 +47,7 @@ func (w world) table() feature.Table {
 // contents identifies what the user desires of each resource. After a refusal, other content is tried at once.
 func (a assessment) contents() map[string]string {
 	spec, contents := a.chroma.Spec, a.gateway.Contents(a.gatewayPlacement())
+	maps.Copy(contents, a.clients.Contents())
 	maps.Copy(contents, a.backups.Contents())
 	maps.Copy(contents, a.continuous.Contents())
 	maps.Copy(contents, a.restore.Contents())

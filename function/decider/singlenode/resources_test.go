@@ -22,11 +22,11 @@ func withAllFeatures(t *testing.T) (assessment, feature.Table) {
 	t.Helper()
 	xr := &unstructured.Unstructured{}
 	const text = `{kind: Chroma, spec: {storage: {size: 1Gi}, gateway: {}, backup: {schedule: "@daily", continuous: {}},
-  access: {allowFrom: [{podSelector: {}}]}}, status: {restore: {id: a, replacement: BackingUp}}}`
+  access: {clients: [{name: app}], allowFrom: [{podSelector: {}}]}}, status: {restore: {id: a, replacement: BackingUp}}}`
 	if err := yaml.Unmarshal([]byte(text), &xr.Object); err != nil {
 		t.Fatal(err)
 	}
-	w, err := observe(reconcile.Request{XR: xr, Name: "demo", Namespace: "default"})
+	w, err := observe(reconcile.Request{XR: xr, Name: "demo", Namespace: "default", Seed: []byte("seed")})
 	if err != nil {
 		t.Fatal(err)
 	}

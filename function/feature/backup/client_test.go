@@ -18,10 +18,11 @@ func TestPodReachesTwoChromasWithoutTheirKeys(t *testing.T) {
 		ReachChroma(pod, container, "target-", "demo", "https://b", &chroma.Access{
 			TokensSecret: chroma.SecretReference{Name: "b"}, TLSSecret: &chroma.SecretReference{Name: "b-tls"},
 		}),
+		ReachChroma(pod, container, "issued-", "demo", "http://c", &chroma.Access{Clients: []chroma.Client{{Name: "app", ReadOnly: true}}}),
 	}
 	want := []arguments.Chroma{
 		{Server: "http://open"}, {Server: "http://a", Tokens: "/source-tokens"},
-		{Server: "https://b", Tokens: "/target-tokens", Certificate: "/target-certificate"},
+		{Server: "https://b", Tokens: "/target-tokens", Certificate: "/target-certificate"}, {Server: "http://c", Tokens: "/issued-tokens"},
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("arguments: -want, +got:\n%s", diff)
@@ -36,7 +37,10 @@ func TestPodReachesTwoChromasWithoutTheirKeys(t *testing.T) {
 	for _, mount := range container.VolumeMounts {
 		mounted[*mount.MountPath] = secrets[*mount.Name]
 	}
-	if diff := cmp.Diff(map[string]string{"/source-tokens": "a", "/target-tokens": "b", "/target-certificate": "b-tls tls.crt ca.crt"}, mounted); diff != "" {
+	wantMounted := map[string]string{
+		"/source-tokens": "a", "/target-tokens": "b", "/target-certificate": "b-tls tls.crt ca.crt", "/issued-tokens": "demo-issued-tokens system.admin",
+	}
+	if diff := cmp.Diff(wantMounted, mounted); diff != "" {
 		t.Errorf("Secrets by folder: -want, +got:\n%s", diff)
 	}
 }

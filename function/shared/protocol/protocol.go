@@ -201,6 +201,9 @@ func (s State) kept(resource Resource) (any, error) {
 		}
 	}
 	object := &unstructured.Unstructured{Object: intent}
+	if object.GetKind() == "Secret" { // An outdated copy would bring back a revoked token.
+		object.SetResourceVersion(s.Version(resource.Role))
+	}
 	ours, own := s.OwnLabels[resource.Role]
 	if !own {
 		ours = s.Labels
@@ -209,6 +212,24 @@ func (s State) kept(resource Resource) (any, error) {
 		object.SetLabels(labels.Merge(object.GetLabels(), ours))
 	}
 	return object.Object, nil
+}
+
+// Existing returns the object of a role: the observed one, or the one with its name if that can be adopted. Nil: there is neither.
+func (s State) Existing(role string) *unstructured.Unstructured {
+	if named := s.Names[role]; s.Observed[role] == nil && s.Owner.ObstacleIn(named) == None {
+		return named.Object()
+	}
+	return s.Observed[role]
+}
+
+// Version returns the resourceVersion with which a write changes only what this reconciliation has seen. The API server ignores the
+// version when it creates an object. So a version that no object of ours can have lets a write create, and never overwrite.
+func (s State) Version(role string) string {
+	const onlyCreate = "1"
+	if object := s.Existing(role); object != nil {
+		return object.GetResourceVersion()
+	}
+	return onlyCreate
 }
 
 // NeedsAdoption says whether a composed resource has lost its controller, for example in a restore by a backup tool. Crossplane 2.4

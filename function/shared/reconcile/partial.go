@@ -1,5 +1,7 @@
 package reconcile
 
+import chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+
 // The answers to these questions have only the fields in FieldsOfAnswers. The server removes the others before it knows
 // which decider gets the request, so each name means the same for all deciders. To read other fields, use another name.
 const (
@@ -17,11 +19,14 @@ const (
 	// AskGatewayTokens and AskGatewayCertificate ask for the Secrets of the gateway, which can differ again.
 	AskGatewayTokens      = "gateway-tokens-secret"
 	AskGatewayCertificate = "gateway-tls-secret"
+	// AskAuthority asks for the certificates that the Secrets of clients get. The private key is not among the fields.
+	AskAuthority = "clients-tls-secret"
 	// AskRepository asks whether the Secret of the backups exists.
 	AskRepository = "repository-secret"
 )
 
 // FieldsOfAnswers returns the paths of the fields that the function reads, for the answers that are large or secret.
+// A name that ends with a dot stands for all questions that begin with it. In a path, a backslash escapes the dot of a key.
 func FieldsOfAnswers() map[string][]string {
 	nameAnd := func(paths ...string) []string { return append(paths, "apiVersion", "kind", "metadata.name") }
 	return map[string][]string{
@@ -33,6 +38,9 @@ func FieldsOfAnswers() map[string][]string {
 		AskPodCertificate:     nameAnd("metadata.creationTimestamp"),
 		AskGatewayTokens:      nameAnd(),
 		AskGatewayCertificate: nameAnd(),
-		AskRepository:         nameAnd(),
+		AskAuthority:          nameAnd(`data.ca\.crt`, `data.tls\.crt`),
+		chroma.RoleClientPrefix: nameAnd("metadata.labels", "metadata.ownerReferences", "metadata.deletionTimestamp", "metadata.resourceVersion",
+			`metadata.annotations.crossplane\.io/composition-resource-name`),
+		AskRepository: nameAnd(),
 	}
 }

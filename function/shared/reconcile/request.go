@@ -43,6 +43,9 @@ type Request struct {
 
 	// Now is the time of the reconciliation.
 	Now time.Time
+
+	// Seed is the secret randomness from which new tokens are derived. The predictions of the plugin have none, and compose no Secrets.
+	Seed []byte
 }
 
 // Marked says whether an observed resource has the label by which each release of this function marks its resources. A decider

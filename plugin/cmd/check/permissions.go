@@ -15,12 +15,14 @@ import (
 // permissions of Crossplane's ServiceAccount. Without one of them, reconciliation hangs silently.
 func (c *checker) permissions(ctx context.Context, distributed, hasBudgets bool) {
 	const name = "Permissions of Crossplane"
-	composed := []string{"configmaps", "services", "pods", "cronjobs.batch", "networkpolicies.networking.k8s.io", "objects.kubernetes.m.crossplane.io"}
+	composed := []string{
+		"configmaps", "secrets", "services", "pods", "cronjobs.batch", "networkpolicies.networking.k8s.io", "objects.kubernetes.m.crossplane.io",
+	}
 	required := []string{"nodes", "persistentvolumeclaims", "resourcequotas", "limitranges", "storageclasses.storage.k8s.io", "priorityclasses.scheduling.k8s.io"}
 	if distributed {
 		composed = append(composed, "serviceaccounts", "deployments.apps", "statefulsets.apps", "jobs.batch",
 			"roles.rbac.authorization.k8s.io", "rolebindings.rbac.authorization.k8s.io")
-		required = append(required, "secrets", "memberlists.chroma.cluster")
+		required = append(required, "memberlists.chroma.cluster")
 	}
 	if hasBudgets && !distributed {
 		composed = append(composed, "deployments.apps") // Only a gateway gives it a budget.

@@ -44,8 +44,9 @@ memory and a volume of 10Gi. Add --collections if you have more than a few: each
 
 The volume and the memory grow with the data, up to --max-size and --max-memory. With the value none, a size stays fixed.
 
-Without --tokens, everyone who can reach the Service can read and delete the data. With it, the server starts when you have
-created the first token. --tokens also sets spec.exactSearch, which makes searches with a narrow filter faster.
+The Chroma requires a token, and has one client, app. The Secret NAME-client-app gets its token and the address, for envFrom.
+With --tokens, the server also accepts the tokens of token create, and starts when you have created the first one.
+A single node gets spec.exactSearch, which makes searches with a narrow filter faster.
 
 --backup-secret sets spec.backup.restoreOnCreate, so the same manifest brings the data back after a disaster. It also
 sets spec.backup.continuous, which saves new writes every 10 seconds. And it sets spec.backup.keep, so that the repository
@@ -63,7 +64,7 @@ If kubectl apply does not know a field of the manifest, upgrade function-chroma 
     --dimension 384 --postgres postgres.databases --bucket vectors
 
   # A Chroma for a team
-  kubectl chroma create team --tokens --tls-secret team-tls \
+  kubectl chroma create team --tls-secret team-tls \
     --backup-secret team-backup --gateway --apply`,
 		Args:              factory.Arguments(1, 1, "a name"),
 		ValidArgsFunction: cobra.NoFileCompletions,
@@ -88,8 +89,8 @@ If kubectl apply does not know a field of the manifest, upgrade function-chroma 
 	flags.StringVar(&w.maxSize, "max-size", "", "`size` to which the volume may grow, or none; without it, ten times its size")
 	flags.StringVar(&w.maxMemory, "max-memory", "", "`size` to which the memory may grow, or none; without it, four times the memory")
 	flags.StringVar(&w.image, "image", "", "`image` of the server, or a version of the official one; without it, the default of the installation")
-	flags.BoolVar(&w.tokens, "tokens", false, "admit only clients with a token in the Secret NAME-tokens")
-	flags.StringVar(&w.tlsSecret, "tls-secret", "", "`name` of a Secret with a certificate; needs --tokens")
+	flags.BoolVar(&w.tokens, "tokens", false, "also accept the tokens that you keep in the Secret NAME-tokens")
+	flags.StringVar(&w.tlsSecret, "tls-secret", "", "`name` of a Secret with a certificate")
 	flags.StringVar(&w.backupSecret, "backup-secret", "", "`name` of a Secret with a repository for backups")
 	flags.StringVar(&w.schedule, "schedule", "0 3 * * *", "when to back up, in the format of `cron`")
 	flags.BoolVar(&w.gateway, "gateway", false, "hold requests while the server restarts")
@@ -221,7 +222,8 @@ func (o *options) decide(ctx context.Context) (change.Action, error) {
 	if w.tokens {
 		next = append(next, "kubectl chroma token create "+change.Arguments(object)+" CLIENT")
 	}
-	next = append(next, "kubectl chroma status "+change.Arguments(object)+" -w")
+	next = append(next, "kubectl chroma status "+change.Arguments(object)+" -w",
+		"give the address and the token to your application: envFrom: [{secretRef: {name: "+chroma.ClientSecretName(w.name, firstClient)+"}}]")
 	return change.Action{
 		Question: question, Next: strings.Join(next, "\nnext: "),
 		Write: func(ctx context.Context) error { return o.Create(ctx, object) },

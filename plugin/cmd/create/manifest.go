@@ -66,13 +66,16 @@ func ceiling(flag, size string, factor int64) string {
 	return parsed.String()
 }
 
+// firstClient is the one entry of spec.access.clients.
+const firstClient = "app"
+
 func (w wish) tokensSecret() string { return w.name + "-tokens" }
 
 func (w wish) singleNodeSpec() fields {
 	size, memory := w.sizes()
 	storage := fields{"size": size}
 	spec := fields{
-		"storage":   storage,
+		"storage": storage, "exactSearch": true,
 		"resources": fields{"requests": fields{"cpu": "250m", "memory": memory}, "limits": fields{"memory": memory}},
 	}
 	if most := ceiling(w.maxSize, size, growthOfSize); most != "" {
@@ -84,9 +87,6 @@ func (w wish) singleNodeSpec() fields {
 	if w.image != "" {
 		spec["image"] = change.ImageLike(w.image)
 	}
-	if w.tokens {
-		spec["exactSearch"] = true
-	}
 	return spec
 }
 
@@ -96,13 +96,14 @@ func (w wish) manifest(namespace string) *unstructured.Unstructured {
 	if w.isDistributed() {
 		spec = w.distributedSpec()
 	}
+	access := fields{"clients": []any{fields{"name": firstClient}}}
 	if w.tokens {
-		access := fields{"tokensSecret": fields{"name": w.tokensSecret()}}
-		if w.tlsSecret != "" {
-			access["tlsSecret"] = fields{"name": w.tlsSecret}
-		}
-		spec["access"] = access
+		access["tokensSecret"] = fields{"name": w.tokensSecret()}
 	}
+	if w.tlsSecret != "" {
+		access["tlsSecret"] = fields{"name": w.tlsSecret}
+	}
+	spec["access"] = access
 	if w.backupSecret != "" {
 		backup := fields{
 			"schedule": w.schedule, "repositorySecret": fields{"name": w.backupSecret}, "restoreOnCreate": true,
@@ -141,9 +142,6 @@ func (w wish) validate() error {
 		if why := lint.TooSmall(flag[1], flag[2]); why != "" {
 			problems = append(problems, fmt.Errorf("%s: %s", flag[0], why))
 		}
-	}
-	if w.tlsSecret != "" && !w.tokens {
-		problems = append(problems, errors.New("--tls-secret needs --tokens: the same proxy checks tokens and serves TLS"))
 	}
 	return errors.Join(problems...)
 }

@@ -66,7 +66,7 @@ func TestCreateRefusesFlags(t *testing.T) {
 		"a --vectors 1M": `--vectors is "1M": write a whole number with digits only, like 1000000`, "a --vectors 1e6": "like 1000000",
 		"a --dimension 1.5k": "like 768", "a --dimension 768": "needs both",
 		"a --max-size much": "--max-size", "a --max-memory 0": "--max-memory",
-		"a --tls-secret tls": "needs --tokens", "a --tokens --tls-secret=": "is empty", "a --backup-secret KEY=SECRET": "not the name of a Secret",
+		"a --tokens --tls-secret=": "is empty", "a --backup-secret KEY=SECRET": "not the name of a Secret",
 		"a --schedule @daily": "needs --backup-secret", "a --backup-secret b --schedule nightly": "--schedule", "a --backup-secret b --schedule TZ=UTC": "--schedule",
 		"a --vectors 5": "like --vectors 1000000 --dimension 768", "a --vectors 0 --dimension 2": "--vectors is 0",
 		"a --vectors 5 --dimension -1": "--dimension is -1",

@@ -198,6 +198,7 @@ What the reasons of conditions and events mean, and how to fix them. ` + "`kubec
 		{"Continuous backups", finding.Continuous()},
 		{"Restores", finding.Restore()},
 		{"The gateway of a single-node Chroma", finding.Gateway()},
+		{"Clients", finding.Clients()},
 		{"Images and data of a single-node Chroma", finding.Data()},
 		{"Distributed Chroma", finding.Distributed()},
 		{"ValdOperatorRelease", finding.Vald()},

@@ -106,7 +106,7 @@ func TestReportHasNoTokens(t *testing.T) {
 
 func TestLintWarnsOfTokensWithoutAccess(t *testing.T) {
 	for metadata, want := range map[string]string{
-		"name: demo-limited-tokens":                   "the Chroma has no spec.access",
+		"name: demo-limited-tokens":                   "the Chroma requires no tokens",
 		"name: demo-limited-tokens, namespace: other": "No problems found",
 		"name: demo-tokens":                           "No problems found",
 		"generateName: demo-":                         "No problems found",

@@ -62,7 +62,7 @@ func TestLintWarnsOfDangerousValues(t *testing.T) {
 	)
 	wantFindings(t, exit.Fine, [][2]string{
 		{sized + "service: {type: LoadBalancer}", "spec.service.type: everyone who reaches this LoadBalancer"},
-		{sized + "service: {type: NodePort}", "Set spec.access.tokensSecret"},
+		{sized + "service: {type: NodePort}", "Set spec.access.clients"},
 		{sized + "service: {type: LoadBalancer}, access: {tokensSecret: {name: a}}", ""},
 		{sized + "service: {type: ClusterIP}", ""},
 		{sized + "backup: {schedule: '@daily', repositorySecret: {name: a}, keep: {last: 1}, continuous: null}", "continuous: a key without"},

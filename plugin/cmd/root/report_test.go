@@ -239,8 +239,8 @@ func TestReportHasNoSecrets(t *testing.T) {
 	server := fixture.Serve(t, objects...)
 	server.Fault = shortLog
 	files := contents(t, fixture.Run(t, server, "", "report", "demo", "-n", "default", "-f", "-").Out)
-	if _, found := files["objects/secret-demo-config.yaml"]; !found {
-		t.Fatal("the Secret is in the report, without its data")
+	if _, found := files["objects/secret-demo-config.yaml"]; found || len(files) == 0 {
+		t.Fatal("want a report without the composed Secret")
 	}
 	for name, text := range files {
 		if strings.Contains(text, "hunter2") {

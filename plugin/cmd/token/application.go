@@ -3,31 +3,17 @@ package token
 import (
 	"bytes"
 	"context"
-	"crypto/x509"
-	"encoding/pem"
 	"fmt"
 	"maps"
-	"strconv"
 
 	corev1 "k8s.io/api/core/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/decider/distributed/chart"
 	"github.com/function-chroma/function-chroma/function/shared/workload"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/token"
 	"github.com/function-chroma/function-chroma/plugin/live"
-)
-
-// The keys of an application's Secret. Chroma's clients know only the names for the tenant and the database, with the same meaning. The token is
-// not in CHROMA_API_KEY, which the Python client sends to Chroma Cloud. That client also fails if a CHROMA_SERVER_* differs from its arguments.
-const (
-	keyHost     = "CHROMA_HOST"
-	keyPort     = "CHROMA_PORT"
-	keySSL      = "CHROMA_SSL"
-	keyTenant   = "CHROMA_TENANT"
-	keyDatabase = "CHROMA_DATABASE"
-	keyToken    = "CHROMA_TOKEN"
-	keyCA       = "ca.crt"
 )
 
 const (
@@ -47,8 +33,8 @@ type application struct {
 }
 
 func (k keyring) newApplication(ctx context.Context, secret string) (*application, error) {
-	out, tls := &application{keyring: k, secret: secret}, k.view.Chroma.Spec.Access.TLSSecret
-	if secret == k.access.Tokens || secret == k.access.LimitedTokens || tls != nil && secret == tls.Name {
+	out, tls := &application{keyring: k, secret: secret}, k.view.Chroma.EffectiveAccess().TLSSecret
+	if secret == k.access.Tokens || secret == k.access.LimitedTokens || secret == k.access.IssuedTokens || tls != nil && secret == tls.Name {
 		return nil, exit.Errorf(exit.Usage, "--secret %s is a Secret of spec.access, which an application must not get. Choose another name", secret)
 	}
 	if tls == nil {
@@ -62,23 +48,8 @@ func (k keyring) newApplication(ctx context.Context, secret string) (*applicatio
 		return nil, exit.Errorf(exit.Refused,
 			"Secret %s of spec.access.tlsSecret has no certificate yet, so the CA for --secret is unknown. Create the certificate first", tls.Name)
 	}
-	out.authority = authorityIn(data)
+	out.authority = token.AuthorityIn(data)
 	return out, nil
-}
-
-// authorityIn the data of a TLS Secret. A self-signed certificate is its own CA.
-func authorityIn(data map[string][]byte) []byte {
-	if len(data[keyCA]) > 0 {
-		return data[keyCA]
-	}
-	first, _ := pem.Decode(data[corev1.TLSCertKey])
-	if first == nil {
-		return nil
-	}
-	if certificate, err := x509.ParseCertificate(first.Bytes); err != nil || !bytes.Equal(certificate.RawIssuer, certificate.RawSubject) {
-		return nil
-	}
-	return pem.EncodeToMemory(first)
 }
 
 // holder is the client whose token an existing Secret has. It is an error if the plugin did not write the Secret for this Chroma.
@@ -91,12 +62,12 @@ func (a application) holder(secret *corev1.Secret) (string, error) {
 
 // edit of the Secret for a client. Keys that the user has added stay.
 func (a application) edit(secret *corev1.Secret, client token.Client) edit {
-	start := client.Home()
-	data := map[string][]byte{
-		keyHost: []byte(chroma.ServiceName(a.view.Name()) + "." + a.view.Namespace() + ".svc"), keyPort: []byte(strconv.Itoa(workload.Port)),
-		keySSL: []byte(strconv.FormatBool(a.access.TLS)), keyTenant: []byte(start.Tenant), keyDatabase: []byte(start.Database),
-		keyToken: []byte(client.Token), keyCA: a.authority,
+	service := chroma.ServiceName(a.view.Name())
+	if a.view.Distributed() {
+		service = chart.FrontendWorkload
 	}
+	data := token.Connection{Service: service, Namespace: a.view.Namespace(), Port: workload.Port, TLS: a.access.TLS, Authority: a.authority}.Data(client)
+	data[token.KeyCA] = a.authority // Nil removes an earlier one.
 	maps.DeleteFunc(data, func(key string, value []byte) bool { return bytes.Equal(value, secret.Data[key]) })
 	return edit{
 		data: data, labels: map[string]string{labelTokenOf: a.view.Name()}, annotations: map[string]string{annotationClient: client.Name},
@@ -109,9 +80,9 @@ func (a application) usage() string {
 	text := fmt.Sprintf("next: give the variables to the container of your application: envFrom: [{secretRef: {name: %s}}]", a.secret)
 	switch {
 	case a.authority != nil:
-		text += "\nMount the key " + keyCA + " of this Secret as a file, and let the client trust it."
+		text += "\nMount the key " + token.KeyCA + " of this Secret as a file, and let the client trust it."
 	case a.access.TLS:
-		text += "\nThe TLS Secret has no " + keyCA + ", so the client must already trust the CA of the certificate."
+		text += "\nThe TLS Secret has no " + token.KeyCA + ", so the client must already trust the CA of the certificate."
 	}
 	return text
 }

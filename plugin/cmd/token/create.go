@@ -1,13 +1,16 @@
 package token
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 	corev1 "k8s.io/api/core/v1"
 
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/token"
@@ -88,6 +91,9 @@ func (o *createOptions) decide(ctx context.Context, v *live.View, wanted token.C
 	if err != nil {
 		return change.Action{}, err
 	}
+	if err := k.refuseIssued(strings.TrimPrefix(wanted.Name, chroma.ReaderPrefix)); err != nil {
+		return change.Action{}, err
+	}
 	c := &creation{keyring: k, options: o, editor: editor{Options: &o.Options, namespace: v.Namespace(), log: o.Streams.ErrOut}}
 	var exists bool
 	action := change.Action{Write: c.run}
@@ -124,6 +130,9 @@ func (k keyring) whyNotUsable(client token.Client) error {
 	switch {
 	case v.Chroma.Spec.Hibernate:
 		return exit.Errorf(exit.Refused, "%s hibernates, so no server can confirm a token. Wake it first: %s --wait", name, k.command("wake"))
+	case !client.Limited() && k.access.Tokens == "":
+		return exit.Errorf(exit.Refused, "%s gets its tokens for the whole server from the manifest. "+
+			"Add the client to spec.access.clients, like {name: app}: kubectl edit chroma %s", name, change.Arguments(v.Object))
 	case !client.Limited():
 		return nil
 	case k.access.LimitedTokens == "":
@@ -136,7 +145,7 @@ func (k keyring) whyNotUsable(client token.Client) error {
 		return v.PodError
 	case !live.IsServing(v.Pod):
 		return exit.Errorf(exit.Unhealthy, "%s has no ready server to create the tenant. To see why: %s", name, k.command("status"))
-	case running.Tokens != k.access.Tokens || running.LimitedTokens != k.access.LimitedTokens:
+	case running.Tokens != k.access.Tokens || running.IssuedTokens != k.access.IssuedTokens || running.LimitedTokens != k.access.LimitedTokens:
 		return exit.Errorf(exit.Unhealthy, "Pod %s does not use the Secrets of spec.access yet. To see why: %s", v.Pod.GetName(), k.command("status"))
 	}
 	return nil
@@ -231,7 +240,7 @@ func (c *creation) wait(ctx context.Context) error {
 		}
 		// A server without spec.access answers every token.
 		if server := slices.IndexFunc(pods, isServer); server < 0 || live.AccessOf(pods[server]).Tokens != c.access.Tokens {
-			return "waiting for a ready server that uses Secret " + c.access.Tokens + c.obstacle(ctx), false, nil
+			return "waiting for a ready server that uses Secret " + cmp.Or(c.access.Tokens, c.access.LimitedTokens) + c.obstacle(ctx), false, nil
 		}
 		lagging, err := c.lagging(ctx, pods, true, c.client.Token)
 		reminder.remind(ctx, lagging)

@@ -8,7 +8,9 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/cluster"
+	"github.com/function-chroma/function-chroma/internal/token"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/factory"
@@ -22,6 +24,7 @@ func newList(f factory.Factory) *cobra.Command {
 		Use:   "list NAME",
 		Short: "List the clients of a Chroma, without their tokens",
 		Long: `List the clients of a Chroma, with the tenant and the database that each can use. A star means all. The output never has a token.
+With spec.access.clients, the list also has system.admin, whose token the Jobs and the plugin use.
 
 The agent ignores an invalid entry of a Secret. The column PROBLEM then says what to correct.
 
@@ -75,6 +78,13 @@ func (k keyring) describe(ctx context.Context) ([]v1.Client, error) {
 	items, secrets := []v1.Client{}, map[string]*unstructured.Unstructured{}
 	for _, client := range k.clients {
 		item := k.access.Describe(client)
+		if client.Issued {
+			if client.Name != token.KeyAdministrator {
+				item.Secret = chroma.ClientSecretName(k.view.Name(), client.Name)
+			}
+			items = append(items, item)
+			continue
+		}
 		if secrets[item.Secret] == nil {
 			secret, err := k.cluster.Get(ctx, cluster.Secret(), k.view.Namespace(), item.Secret)
 			if err != nil {

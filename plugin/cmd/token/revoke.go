@@ -89,16 +89,18 @@ type revocation struct {
 func newRevocation(k keyring, e editor, name string) revocation {
 	r := revocation{keyring: k, editor: e, name: name}
 	for _, client := range k.clients {
-		if client.Name == name && client.Token != "" {
+		if client.Name == name && client.Token != "" && !client.Issued {
 			r.tokens = append(r.tokens, client.Token)
 		}
 	}
 	return r
 }
 
-// among some clients, those that are removed.
+// among some clients, those that are removed. Only the manifest removes an issued token.
 func (r revocation) among(clients []token.Client) []token.Client {
-	return slices.DeleteFunc(slices.Clone(clients), func(c token.Client) bool { return c.Name != r.name && !slices.Contains(r.tokens, c.Token) })
+	return slices.DeleteFunc(slices.Clone(clients), func(c token.Client) bool {
+		return c.Issued || c.Name != r.name && !slices.Contains(r.tokens, c.Token)
+	})
 }
 
 func decideRevocation(ctx context.Context, o *change.Options, v *live.View, name string) (change.Action, error) {
@@ -108,6 +110,11 @@ func decideRevocation(ctx context.Context, o *change.Options, v *live.View, name
 	}
 	r := newRevocation(k, editor{Options: o, namespace: v.Namespace(), log: o.Streams.Out}, name)
 	removed := r.among(k.clients)
+	if len(removed) == 0 { // After a move to spec.access.clients, the old token has the same name.
+		if err := k.refuseIssued(name); err != nil {
+			return change.Action{}, err
+		}
+	}
 	switch reader := chroma.ReaderPrefix + name; {
 	case len(removed) > 0:
 	case slices.Contains(clientNames(k.clients), reader):

@@ -28,7 +28,9 @@ func New(f factory.Factory) *cobra.Command {
 		Use:   "token COMMAND",
 		Short: "Create, list and revoke the tokens of clients",
 		Long: `Create, list and revoke the tokens of a Chroma with spec.access. A token opens the whole server, one tenant
-or one database, and can be read-only. No change of a token restarts the server.`,
+or one database, and can be read-only. No change of a token restarts the server.
+
+The manifest can list clients in spec.access.clients. token list shows these too, but only the manifest changes them.`,
 		Example: `  kubectl chroma token create demo shop --tenant acme --secret shop-chroma
   kubectl chroma token list demo
   kubectl chroma token revoke demo shop`,
@@ -51,15 +53,34 @@ type keyring struct {
 func readKeyring(ctx context.Context, client *cluster.Client, v *live.View) (keyring, error) {
 	name, spec := change.Name(v.Object), v.Chroma.EffectiveAccess()
 	if !spec.RequiresTokens() {
-		return keyring{}, exit.Errorf(exit.Refused, `%s has no spec.access, so it is open to everyone and has no tokens. Name a Secret for them:
-  kubectl patch chroma %[2]s --type=merge -p '{"spec":{"access":{"tokensSecret":{"name":"%[3]s-tokens"}}}}'
-Then create the first token. The server restarts once, and refuses all clients without a token:
-  kubectl chroma token create %[2]s admin`, name, change.Arguments(v.Object), v.Name())
+		return keyring{}, exit.Errorf(exit.Refused,
+			`%s requires no tokens. To require them, list a client. The server restarts once, and the token is in Secret %s:
+  kubectl patch chroma %s --type=merge -p '{"spec":{"access":{"clients":[{"name":"app"}],"allowAnonymous":null}}}'`,
+			name, chroma.ClientSecretName(v.Name(), "app"), change.Arguments(v.Object))
 	}
 	v.ReadFrontend(ctx, client)
 	access := live.Access{Tokens: spec.TokensSecret.Name, LimitedTokens: spec.LimitedTokensSecretName(v.Name()), TLS: spec.TLSSecret != nil}
+	if spec.IssuesTokens() {
+		access.IssuedTokens = chroma.IssuedTokensSecretName(v.Name())
+	}
 	clients, err := access.Clients(ctx, client, v.Namespace())
 	return keyring{cluster: client, view: v, access: access, clients: clients}, err
+}
+
+// refuseIssued returns an error that says what to edit, if the function issues the token of a client.
+func (k keyring) refuseIssued(name string) error {
+	v := k.view
+	switch {
+	case k.access.IssuedTokens == "":
+	case name == token.KeyAdministrator:
+		return exit.Errorf(exit.Refused, `the Jobs and the plugin need the client %s. To let the function replace its token:
+  kubectl patch secret %s -n %s --type=merge -p '{"data":{"%[1]s":null}}'`, name, k.access.IssuedTokens, v.Namespace())
+	case slices.ContainsFunc(v.Chroma.EffectiveAccess().Clients, func(c chroma.Client) bool { return c.Name == name }):
+		return exit.Errorf(exit.Refused, "client %s is in spec.access.clients, and its token is in Secret %s. "+
+			"To revoke the token, remove this entry from your manifest. To replace the token, change its field rotation: kubectl edit chroma %s",
+			name, chroma.ClientSecretName(v.Name(), name), change.Arguments(v.Object))
+	}
+	return nil
 }
 
 // clientsIn one of the two Secrets.

@@ -24,6 +24,8 @@ import (
 
 const whole, limited = "demo-tokens", "demo-limited-tokens"
 
+const authority = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n"
+
 type change func(*fixture.Server)
 
 func serve(t *testing.T, state string, changes ...change) *fixture.Server {
@@ -193,10 +195,10 @@ func TestRefusalChangesNothing(t *testing.T) {
 		"DatabaseName":  {line: "create app --tenant acme --database", more: []string{"my shop"}, code: exit.Usage, want: "3 to 512 letters"},
 		"ClientName":    {line: "create a/b", code: exit.Usage, want: "is no name for a client"},
 		"EmptyClient":   {line: "create --read-only", more: []string{""}, code: exit.Usage, want: "is no name for a client"},
-		"Distributed":   {state: "distributed-ready", line: "create app", code: exit.Refused, want: "has no spec.access"},
+		"Distributed":   {state: "distributed-ready", line: "create app", code: exit.Refused, want: "requires no tokens"},
 		"Open": {
 			state: "ready", line: "list", code: exit.Refused,
-			want: `kubectl patch chroma -n default demo --type=merge -p '{"spec":{"access":{"tokensSecret":{"name":"demo-tokens"}}}}'`,
+			want: `kubectl patch chroma -n default demo --type=merge -p '{"spec":{"access":{"clients":[{"name":"app"}],"allowAnonymous":null}}}'`,
 		},
 		"Hibernated": {
 			change: setField("Chroma", "demo", true, "spec", "hibernate"), line: "create app", code: exit.Refused, want: "kubectl chroma wake -n default demo --wait",
@@ -264,8 +266,8 @@ func TestSecretForApplication(t *testing.T) {
 		"Whole":  {ssl: "false", tenant: "default_tenant", database: "default_database"},
 		"Tenant": {flags: "--tenant acme", ssl: "false", tenant: "acme", database: "default_database"},
 		"PrivateCA": {
-			change: tls(map[string]string{"ca.crt": "CA", "tls.key": "s3cret"}), flags: "--tenant acme --database shop",
-			ssl: "true", tenant: "acme", database: "shop", ca: "CA",
+			change: tls(map[string]string{"ca.crt": authority, "tls.key": "s3cret"}), flags: "--tenant acme --database shop",
+			ssl: "true", tenant: "acme", database: "shop", ca: authority,
 		},
 		"PublicCA": {change: tls(map[string]string{"tls.key": "s3cret"}), ssl: "true", tenant: "default_tenant", database: "default_database"},
 	}

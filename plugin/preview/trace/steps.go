@@ -88,6 +88,8 @@ func writeOf(write simulator.Write) v1.PlanWrite {
 			switch {
 			case strings.HasPrefix(difference.Path, "metadata.labels.crossplane.io/"):
 				// Crossplane removes its labels before a deletion.
+			case write.Key.GVK.Kind == "Secret" && !strings.HasPrefix(difference.Path, "metadata."):
+				out.Changes = append(out.Changes, difference.Path+": (left out)")
 			case strings.HasPrefix(difference.Path, "metadata.annotations."+protocol.AnnotationReconcileRequest):
 				out.Changes = append(out.Changes, "provider-kubernetes reconciles it at once")
 			default:

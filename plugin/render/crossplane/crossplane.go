@@ -4,6 +4,7 @@ package crossplane
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -18,6 +19,7 @@ import (
 	"github.com/function-chroma/function-chroma/apis"
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/apis/definition"
+	"github.com/function-chroma/function-chroma/function/feature/clients"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
 	"github.com/function-chroma/function-chroma/internal/untyped"
@@ -94,12 +96,12 @@ func (c Case) composition(file string) ([]byte, error) {
 	return encode(composition)
 }
 
-// encode objects as YAML documents. Of a Secret, only a public certificate stays.
+// encode objects as YAML documents. Of a Secret, only a public certificate stays, and the address for a client.
 func encode(objects ...*unstructured.Unstructured) ([]byte, error) {
 	var documents [][]byte
 	for _, object := range objects {
 		if object.GroupVersionKind() == cluster.Secret() {
-			object = withoutValues(object)
+			object = cmp.Or(clients.WithoutTokens(object), withoutValues(object))
 		}
 		text, err := yaml.Marshal(object.Object)
 		if err != nil {

@@ -7,6 +7,7 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"strings"
 	"testing"
 	"time"
@@ -73,6 +74,8 @@ type system struct {
 	oracle   *oracle
 	// spec of the Chroma, spec.distributed.
 	spec map[string]any
+	// more has other fields of the spec.
+	more map[string]any
 	// checks of Postgres and the bucket.
 	checks distributed.Checks
 	// storage says whether the work queue has its storage when it starts.
@@ -113,7 +116,10 @@ func newSystem(t failure, seed uint64, made mistake) *system {
 	}
 	function.CheckWith(s.check)
 	s.function = function
-	input, err := structpb.NewStruct(map[string]any{"apiVersion": "chroma.fn.crossplane.io/v1beta1", "kind": "Input"})
+	input, err := structpb.NewStruct(map[string]any{
+		"apiVersion": "chroma.fn.crossplane.io/v1beta1", "kind": "Input",
+		"agent": map[string]any{"image": "registry.example.org/function-chroma:v1.0.0"},
+	})
 	if err != nil {
 		t.Fatalf("%v", err)
 	}
@@ -227,10 +233,12 @@ func (s *system) apply(called string) {
 	if live := s.Get(kindChroma(), namespace, called); live != nil && live.GetDeletionTimestamp() != nil {
 		return
 	}
+	spec := map[string]any{"mode": "distributed", "distributed": s.spec}
+	maps.Copy(spec, s.more)
 	raw, err := json.Marshal(map[string]any{
 		"apiVersion": kindChroma().GroupVersion().String(), "kind": kindChroma().Kind,
 		"metadata": map[string]any{"name": called, "namespace": namespace},
-		"spec":     map[string]any{"mode": "distributed", "distributed": s.spec},
+		"spec":     spec,
 	})
 	s.must(err)
 	of := &unstructured.Unstructured{}

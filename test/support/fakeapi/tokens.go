@@ -37,7 +37,7 @@ func (s *Server) proxy(w http.ResponseWriter, r *http.Request) bool {
 	if !strings.Contains(r.URL.Path, "/pods/") || !strings.Contains(r.URL.Path, ":8000/proxy/") {
 		return false
 	}
-	clients := token.Clients(s.SecretData("demo-tokens"), s.SecretData("demo-limited-tokens"))
+	clients := token.Clients(s.SecretData("demo-tokens"), s.SecretData("demo-limited-tokens"), token.IssuedClients(s.SecretData("demo-issued-tokens"))...)
 	if !slices.ContainsFunc(clients, func(c token.Client) bool { return c.Problem == "" && c.Token == r.Header.Get(chroma.TokenHeader) }) {
 		w.WriteHeader(http.StatusUnauthorized)
 	}

@@ -141,10 +141,6 @@ for tool in "$@"; do
       module=$here/flux
       package=github.com/fluxcd/$tool
       ;;
-    external-secrets)
-      module=$here/external-secrets
-      package=github.com/external-secrets/external-secrets
-      ;;
     function-patch-and-transform)
       module=$here/patch-and-transform
       package=github.com/crossplane-contrib/function-patch-and-transform

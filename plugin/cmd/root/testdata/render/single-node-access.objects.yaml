@@ -84,7 +84,7 @@ spec:
         annotations:
           argocd.argoproj.io/compare-options: IgnoreExtraneous
           argocd.argoproj.io/sync-options: Prune=false,Delete=false
-          chroma.chromadotnet.org/created-for: f1bbcd88-0000-4000-8000-000000000008/2026-01-01T00:00:00Z
+          chroma.chromadotnet.org/created-for: 538453d7-0000-4000-8000-000000000007/2026-01-01T00:00:00Z
         labels:
           app.kubernetes.io/component: server
           app.kubernetes.io/instance: protected
@@ -113,7 +113,7 @@ apiVersion: kubernetes.m.crossplane.io/v1alpha1
 kind: Object
 metadata:
   annotations:
-    chroma.chromadotnet.org/reconcile-request: "43"
+    chroma.chromadotnet.org/reconcile-request: "46"
     crossplane.io/composition-resource-name: version-record
   labels:
     app.kubernetes.io/component: server
@@ -161,7 +161,7 @@ metadata:
       port: 8000
       stdout_tracing: true
     chroma.chromadotnet.org/data-before: '{"dataRecord":"08d12dfd-0000-4000-8000-00000000000d/0","dataSchema":1}'
-    chroma.chromadotnet.org/user-hash: 89da7a4e205e48f5
+    chroma.chromadotnet.org/user-hash: 62eba9620eae4827
     chroma.chromadotnet.org/wanted-agent: ghcr.io/function-chroma/function-chroma:v0.1.0
     chroma.chromadotnet.org/wanted-image: docker.io/chromadb/chroma:1.5.9
     chroma.chromadotnet.org/wanted-product: chroma
@@ -231,8 +231,8 @@ spec:
     - watch
     - --folder=/data
     - --server=http://127.0.0.1:8002
-    - --tokens=/tokens
     - --limited-tokens=/limited-tokens
+    - --issued-tokens=/issued-tokens
     - --exact-search
     command:
     - /agent
@@ -278,8 +278,8 @@ spec:
       name: data
     - mountPath: /tmp
       name: tmp
-    - mountPath: /tokens
-      name: tokens
+    - mountPath: /issued-tokens
+      name: issued-tokens
       readOnly: true
     - mountPath: /limited-tokens
       name: limited-tokens
@@ -374,13 +374,78 @@ spec:
     name: config
   - emptyDir: {}
     name: tmp
-  - name: tokens
+  - name: issued-tokens
     secret:
-      secretName: demo-tokens
+      secretName: protected-issued-tokens
   - name: limited-tokens
     secret:
       optional: true
       secretName: protected-limited-tokens
+---
+apiVersion: v1
+data:
+  CHROMA_DATABASE: ZGVmYXVsdF9kYXRhYmFzZQ==
+  CHROMA_HOST: cHJvdGVjdGVkLXJ3LmRlZmF1bHQuc3Zj
+  CHROMA_PORT: ODAwMA==
+  CHROMA_SSL: ZmFsc2U=
+  CHROMA_TENANT: ZGVmYXVsdF90ZW5hbnQ=
+  CHROMA_TOKEN: KGxlZnQgb3V0KQo=
+kind: Secret
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: client-secret.api
+  labels:
+    app.kubernetes.io/component: server
+    app.kubernetes.io/instance: protected
+    app.kubernetes.io/managed-by: function-chroma
+    app.kubernetes.io/name: chroma
+    chroma.chromadotnet.org/chroma: protected
+    crossplane.io/composite: protected
+  name: protected-client-api
+  namespace: default
+type: Opaque
+---
+apiVersion: v1
+data:
+  CHROMA_DATABASE: ZGVmYXVsdF9kYXRhYmFzZQ==
+  CHROMA_HOST: cHJvdGVjdGVkLXJ3LmRlZmF1bHQuc3Zj
+  CHROMA_PORT: ODAwMA==
+  CHROMA_SSL: ZmFsc2U=
+  CHROMA_TENANT: ZGVmYXVsdF90ZW5hbnQ=
+  CHROMA_TOKEN: KGxlZnQgb3V0KQo=
+kind: Secret
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: client-secret.report
+  labels:
+    app.kubernetes.io/component: server
+    app.kubernetes.io/instance: protected
+    app.kubernetes.io/managed-by: function-chroma
+    app.kubernetes.io/name: chroma
+    chroma.chromadotnet.org/chroma: protected
+    crossplane.io/composite: protected
+  name: protected-client-report
+  namespace: default
+type: Opaque
+---
+apiVersion: v1
+data:
+  clients.json: W3sibmFtZSI6ImFwaSIsInRva2VuIjoiKGxlZnQgb3V0KVxuIn0seyJuYW1lIjoicmVwb3J0IiwidG9rZW4iOiIobGVmdCBvdXQpXG4iLCJyZWFkT25seSI6dHJ1ZX1d
+  system.admin: KGxlZnQgb3V0KQo=
+kind: Secret
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: issued-tokens
+  labels:
+    app.kubernetes.io/component: server
+    app.kubernetes.io/instance: protected
+    app.kubernetes.io/managed-by: function-chroma
+    app.kubernetes.io/name: chroma
+    chroma.chromadotnet.org/chroma: protected
+    crossplane.io/composite: protected
+  name: protected-issued-tokens
+  namespace: default
+type: Opaque
 ---
 apiVersion: v1
 kind: Service
@@ -416,7 +481,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
-    chroma.chromadotnet.org/created-for: f1bbcd88-0000-4000-8000-000000000008/2026-01-01T00:00:00Z
+    chroma.chromadotnet.org/created-for: 538453d7-0000-4000-8000-000000000007/2026-01-01T00:00:00Z
     chroma.chromadotnet.org/data-ahead: ""
     chroma.chromadotnet.org/data-incidents-settled: ""
     chroma.chromadotnet.org/data-product: chroma

@@ -60,7 +60,7 @@ spec:
             - backup
             - --agent=https://team-backup.default.svc:8003
             - --folder=/tmp
-            - --uid=2e2ac0ea-0000-4000-8000-00000000000a
+            - --uid=8ff34739-0000-4000-8000-000000000009
             - --namespace=default
             - --name=team
             - --product=chroma
@@ -158,7 +158,7 @@ spec:
         - continuous
         - --agent=https://team-backup.default.svc:8003
         - --folder=/tmp
-        - --uid=2e2ac0ea-0000-4000-8000-00000000000a
+        - --uid=8ff34739-0000-4000-8000-000000000009
         - --namespace=default
         - --name=team
         - --product=chroma
@@ -298,8 +298,8 @@ spec:
         - gateway
         - --server=https://team-server.default.svc:8000
         - --hold-timeout=1m0s
-        - --tokens=/tokens
         - --limited-tokens=/limited-tokens
+        - --issued-tokens=/issued-tokens
         - --certificate=/certificate
         command:
         - /agent
@@ -341,8 +341,8 @@ spec:
             - ALL
           readOnlyRootFilesystem: true
         volumeMounts:
-        - mountPath: /tokens
-          name: tokens
+        - mountPath: /issued-tokens
+          name: issued-tokens
           readOnly: true
         - mountPath: /limited-tokens
           name: limited-tokens
@@ -371,9 +371,9 @@ spec:
         topologyKey: kubernetes.io/hostname
         whenUnsatisfiable: ScheduleAnyway
       volumes:
-      - name: tokens
+      - name: issued-tokens
         secret:
-          secretName: team-tokens
+          secretName: team-issued-tokens
       - name: limited-tokens
         secret:
           optional: true
@@ -405,7 +405,7 @@ spec:
         annotations:
           argocd.argoproj.io/compare-options: IgnoreExtraneous
           argocd.argoproj.io/sync-options: Prune=false,Delete=false
-          chroma.chromadotnet.org/created-for: 2e2ac0ea-0000-4000-8000-00000000000a/2026-01-01T00:00:00Z
+          chroma.chromadotnet.org/created-for: 8ff34739-0000-4000-8000-000000000009/2026-01-01T00:00:00Z
         labels:
           app.kubernetes.io/component: server
           app.kubernetes.io/instance: team
@@ -434,7 +434,7 @@ apiVersion: kubernetes.m.crossplane.io/v1alpha1
 kind: Object
 metadata:
   annotations:
-    chroma.chromadotnet.org/reconcile-request: "48"
+    chroma.chromadotnet.org/reconcile-request: "50"
     crossplane.io/composition-resource-name: version-record
   labels:
     app.kubernetes.io/component: server
@@ -484,7 +484,7 @@ metadata:
     chroma.chromadotnet.org/data-before: '{"dataRecord":"e3779b10-0000-4000-8000-000000000010/0","dataSchema":1}'
     chroma.chromadotnet.org/needs-data: "true"
     chroma.chromadotnet.org/restore-id: on-create
-    chroma.chromadotnet.org/user-hash: e792b3c9e0eb47ae
+    chroma.chromadotnet.org/user-hash: fcaa1a4a19af772e
     chroma.chromadotnet.org/wanted-agent: ghcr.io/function-chroma/function-chroma:v0.1.0
     chroma.chromadotnet.org/wanted-image: docker.io/chromadb/chroma:1.5.9
     chroma.chromadotnet.org/wanted-product: chroma
@@ -559,9 +559,9 @@ spec:
     - watch
     - --folder=/data
     - --server=http://127.0.0.1:8002
-    - --tokens=/tokens
     - --certificate=/certificate
     - --limited-tokens=/limited-tokens
+    - --issued-tokens=/issued-tokens
     - --continuous
     - --exact-search
     command:
@@ -616,8 +616,8 @@ spec:
     - mountPath: /backup
       name: backup
       readOnly: true
-    - mountPath: /tokens
-      name: tokens
+    - mountPath: /issued-tokens
+      name: issued-tokens
       readOnly: true
     - mountPath: /limited-tokens
       name: limited-tokens
@@ -659,7 +659,7 @@ spec:
     - --of=default/team
     - --snapshot=latest
     - --on-create
-    - --id=2e2ac0ea-0000-4000-8000-00000000000a/on-create
+    - --id=8ff34739-0000-4000-8000-000000000009/on-create
     command:
     - /agent
     env:
@@ -771,9 +771,9 @@ spec:
         path: RESTIC_PASSWORD
       optional: true
       secretName: team-backup
-  - name: tokens
+  - name: issued-tokens
     secret:
-      secretName: team-tokens
+      secretName: team-issued-tokens
   - name: limited-tokens
     secret:
       optional: true
@@ -807,6 +807,48 @@ spec:
       app.kubernetes.io/component: gateway
       chroma.chromadotnet.org/chroma: team
   unhealthyPodEvictionPolicy: AlwaysAllow
+---
+apiVersion: v1
+data:
+  CHROMA_DATABASE: ZGVmYXVsdF9kYXRhYmFzZQ==
+  CHROMA_HOST: dGVhbS1ydy5kZWZhdWx0LnN2Yw==
+  CHROMA_PORT: ODAwMA==
+  CHROMA_SSL: dHJ1ZQ==
+  CHROMA_TENANT: ZGVmYXVsdF90ZW5hbnQ=
+  CHROMA_TOKEN: KGxlZnQgb3V0KQo=
+kind: Secret
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: client-secret.app
+  labels:
+    app.kubernetes.io/component: server
+    app.kubernetes.io/instance: team
+    app.kubernetes.io/managed-by: function-chroma
+    app.kubernetes.io/name: chroma
+    chroma.chromadotnet.org/chroma: team
+    crossplane.io/composite: team
+  name: team-client-app
+  namespace: default
+type: Opaque
+---
+apiVersion: v1
+data:
+  clients.json: W3sibmFtZSI6ImFwcCIsInRva2VuIjoiKGxlZnQgb3V0KVxuIn1d
+  system.admin: KGxlZnQgb3V0KQo=
+kind: Secret
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: issued-tokens
+  labels:
+    app.kubernetes.io/component: server
+    app.kubernetes.io/instance: team
+    app.kubernetes.io/managed-by: function-chroma
+    app.kubernetes.io/name: chroma
+    chroma.chromadotnet.org/chroma: team
+    crossplane.io/composite: team
+  name: team-issued-tokens
+  namespace: default
+type: Opaque
 ---
 apiVersion: v1
 kind: Service
@@ -897,7 +939,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
-    chroma.chromadotnet.org/created-for: 2e2ac0ea-0000-4000-8000-00000000000a/2026-01-01T00:00:00Z
+    chroma.chromadotnet.org/created-for: 8ff34739-0000-4000-8000-000000000009/2026-01-01T00:00:00Z
     chroma.chromadotnet.org/data-ahead: ""
     chroma.chromadotnet.org/data-incidents-settled: ""
     chroma.chromadotnet.org/data-product: chroma
