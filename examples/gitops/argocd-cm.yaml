@@ -65,6 +65,8 @@ data:
     local continuous = condition("ContinuousBackupReady")
     if continuous.status == "False" then return because("Degraded", continuous) end
     if gateway.status == "False" then return because("Degraded", gateway) end
+    local clients = condition("ClientsReady")
+    if clients.status == "False" then return because(clients.reason == "ClientSecretsPending" and "Progressing" or "Degraded", clients) end
     if gateway.reason == "GatewayStarting" or gateway.reason == "GatewayBudgetPending" then return because("Progressing", gateway) end
     if compacted.reason == "CompactPending" and status.phase == "Ready" then return because("Progressing", compacted) end
     -- Some versions are never checked, so this must not fail a sync.

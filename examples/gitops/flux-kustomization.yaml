@@ -36,10 +36,10 @@ spec:
         status.conditions.exists(c, c.type in ['PostgresReady', 'ObjectStorageReady'] && c.status == 'False') ||
       status.?phase.orValue('') in ['Ready', 'Hibernated'] &&
         !status.conditions.exists(c, c.type == 'UpgradeBlocked' && c.reason in ['Observing', 'PVCReplacing', 'VersionRecordPending', 'WaitingForChecks']) &&
-        status.conditions.exists(c, c.type in ['BackupReady', 'ContinuousBackupReady', 'DataIntact', 'GatewayReady'] &&
-          c.status == 'False' && c.reason != 'LogIncomplete')
+        status.conditions.exists(c, c.type in ['BackupReady', 'ContinuousBackupReady', 'DataIntact', 'GatewayReady', 'ClientsReady'] &&
+          c.status == 'False' && !(c.reason in ['LogIncomplete', 'ClientSecretsPending']))
     current: &current |
-      !status.conditions.exists(c, c.type == 'DataRestored' && c.status == 'False') &&
+      !status.conditions.exists(c, c.type in ['DataRestored', 'ClientsReady'] && c.status == 'False') &&
       status.?phase.orValue('') in ['Ready', 'Hibernated'] &&
       !(status.phase == 'Ready' && status.conditions.exists(c, c.reason == 'CompactPending')) &&
       !status.conditions.exists(c, c.type == 'GatewayReady' && c.reason in ['GatewayStarting', 'GatewayBudgetPending']) &&
@@ -67,6 +67,6 @@ spec:
           c.type == 'BackupReady' && c.status == 'False' ||
           c.type == 'SwitchPending' && c.reason == 'OldClusterUnreachable')
     current: |
-      !status.conditions.exists(c, c.type == 'DataRestored' && c.status == 'False') &&
+      !status.conditions.exists(c, c.type in ['DataRestored', 'ClientsReady'] && c.status == 'False') &&
       status.?phase.orValue('') == 'Completed' &&
       !status.conditions.exists(c, c.type == 'ServerReady' && c.reason in ['ValdNotReady', 'ValdUpdating', 'ValdNotObserved'])

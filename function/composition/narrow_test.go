@@ -75,3 +75,22 @@ func TestTokensAreDiscarded(t *testing.T) {
 		}
 	}
 }
+
+// TestClientsGetNoForeignValue: the function reads neither the private key, nor the data of a Secret that has the name for a client.
+func TestClientsGetNoForeignValue(t *testing.T) {
+	for question, want := range map[string]any{
+		reconcile.AskAuthority: map[string]any{"ca.crt": "Q0E=", "tls.crt": "Y3J0"},
+		"client-secret.app":    nil,
+	} {
+		secret := &fnv1.Resource{Resource: requests.Struct(t, map[string]any{
+			"apiVersion": "v1", "kind": "Secret", "data": map[string]any{"ca.crt": "Q0E=", "tls.crt": "Y3J0", "tls.key": "a2V5"},
+		})}
+		got, err := requests.Served(&fnv1.RunFunctionRequest{RequiredResources: map[string]*fnv1.Resources{question: {Items: []*fnv1.Resource{secret}}}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if diff := cmp.Diff(want, got.GetRequiredResources()[question].GetItems()[0].GetResource().AsMap()["data"]); diff != "" {
+			t.Errorf("%s: -want, +got:\n%s", question, diff)
+		}
+	}
+}

@@ -124,7 +124,7 @@ func exercise(t *testing.T, into, ofObjects permissions) {
 	}
 	protected := of(chroma.GroupVersionKind(), "protected", map[string]any{
 		"storage": map[string]any{"size": "10Gi"},
-		"access":  map[string]any{"tokensSecret": map[string]any{"name": "tokens"}, "allowFrom": []any{map[string]any{"podSelector": map[string]any{}}}},
+		"access":  map[string]any{"clients": []any{map[string]any{"name": "app"}}, "allowFrom": []any{map[string]any{"podSelector": map[string]any{}}}},
 	})
 	must(c.Apply(single("10Gi"), protected, of(chroma.GroupVersionKind(), "distributed", map[string]any{
 		"mode": "distributed",

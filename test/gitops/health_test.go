@@ -91,6 +91,9 @@ func TestHealthOfScenarios(t *testing.T) {
 		"disk-full":  both(degraded, "WritesRefused"),
 		"write-lock": both(degraded, "ServerStalled"),
 
+		"clients":             both(healthy, "PodReady"),
+		"client-secret-taken": both(degraded, "ClientSecretTaken"),
+
 		"claim-backed":         both(healthy, "PodReady"),
 		"claim-backed-blocked": both(degraded, "Downgrade"),
 

@@ -102,7 +102,7 @@ func disturbances() []action {
 		{8, action{"spec: hibernate", (*run).switchHibernation}},
 		{8, action{"spec: backup", (*run).switchBackup}},
 		{12, action{"spec: access", (*run).switchAccess}},
-		{40, action{"spec: clients", (*run).editClients}},
+		{14, action{"spec: clients", (*run).editClients}},
 		{8, action{"spec: allowFrom", (*run).switchAllowFrom}},
 		{16, action{"spec: gateway", (*run).switchGateway}},
 		{8, action{"gateway that does not work", (*run).breakGateway}},

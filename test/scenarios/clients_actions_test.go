@@ -48,10 +48,10 @@ func disturbancesOfClients() []action {
 
 // editClients adds, removes or changes one entry. With two rotations, each second change is a revert.
 func (r *run) editClients(c *choice) bool {
-	spec, name := r.spec.Spec.Access, pick(c, clientNames())
-	if !spec.RequiresTokens() {
+	if !r.spec.Spec.Access.RequiresTokens() && !r.switchAccess(c) {
 		return false
 	}
+	spec, name := r.spec.Spec.Access, pick(c, clientNames())
 	r.hadClients = true
 	switch at := slices.IndexFunc(spec.Clients, func(client chroma.Client) bool { return client.Name == name }); {
 	case at < 0:

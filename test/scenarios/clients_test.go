@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -133,6 +134,25 @@ func TestClientSecretFollowsTLS(t *testing.T) {
 	got := []string{secure[token.KeySSL], secure[token.KeyCA], plain[token.KeySSL], plain[token.KeyCA], plain[token.KeyToken]}
 	if diff := cmp.Diff([]string{"true", authority, "false", "", secure[token.KeyToken]}, got); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
+	}
+}
+
+func TestAccessWithoutTokens(t *testing.T) {
+	w := newWorld(t, nil)
+	w.addSecret("demo-tls")
+	w.settleWith(image159)
+	first := w.pod("demo").GetUID()
+	w.settleWith(image159, func(c *chroma.Chroma) {
+		c.Spec.Access = &chroma.Access{AllowFrom: []networkingv1.NetworkPolicyPeer{{PodSelector: &metav1.LabelSelector{}}}}
+	})
+	if w.pod("demo").GetUID() != first {
+		t.Error("allowFrom has restarted the server")
+	}
+	onlyTLS := &chroma.Access{TLSSecret: &chroma.SecretReference{Name: "demo-tls"}}
+	w.settleWith(image159, func(c *chroma.Chroma) { c.Spec.Access = onlyTLS })
+	w.want("demo", finding.ServerReady, metav1.ConditionTrue, finding.PodReady)
+	if diff := cmp.Diff(onlyTLS, access.Of(w.pod("demo"))); diff != "" {
+		t.Errorf("the Secrets of the Pod: -want, +got:\n%s", diff)
 	}
 }
 

@@ -32,7 +32,7 @@ func (s system) course() course {
 	if !why.None() && why.Reason != finding.DowngradeAllowed {
 		return course{waiting: s.unlessStarted(why), blocked: why}
 	}
-	if held := finding.First(s.checkFinding(), s.nameFinding(), s.withoutProxy, s.clients().Obstacle(s.writes)); !held.None() {
+	if held := finding.First(s.checkFinding(), s.nameFinding(), s.withoutProxy, s.withoutTokens()); !held.None() {
 		if s.started() {
 			return course{blocked: held}
 		}

@@ -71,9 +71,7 @@ func Decide(request reconcile.Request, checks Checks) (reconcile.Result, error) 
 	merged := feature.Merge(feature.Result{
 		Resources: resources, Questions: s.requirements(), TTL: s.ttl(course, server, repairs),
 		Conditions: slices.Concat(s.conditions(server, blocked, repairedFinding(repairs)), s.capacityConditions(), ofCatalog),
-	}, ofRestore, door, backups, s.clients().Decide(feature.Input{
-		State: s.writes, Facts: s.facts(), Previous: feature.Conditions(s.chroma.Status.Conditions)[finding.ClientsReady],
-	}))
+	}, ofRestore, door, backups, s.decideClients())
 	writes, err := s.writes.Plan(restored.CloseServices(merged.Resources, ServiceRole))
 	if err != nil {
 		return reconcile.Result{}, err

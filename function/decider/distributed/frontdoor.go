@@ -14,7 +14,6 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/decider/distributed/chart"
 	"github.com/function-chroma/function-chroma/function/feature"
-	"github.com/function-chroma/function-chroma/function/feature/clients"
 	"github.com/function-chroma/function-chroma/function/feature/gateway"
 	"github.com/function-chroma/function-chroma/function/feature/restore"
 	"github.com/function-chroma/function-chroma/function/shared/access"
@@ -68,16 +67,6 @@ func (w world) servedAccess() *v1alpha1.Access {
 		return access.Of(&corev1.Pod{Spec: frontend.Spec.Template.Spec})
 	}
 	return w.chroma.Spec.Access.OfProxy()
-}
-
-// clients do not wait for a tier: a token must be revoked even while a change is held back.
-func (w world) clients() clients.Clients {
-	if w.XR.GetKind() == v1alpha1.KindXChroma && !w.ClaimBacked {
-		return clients.Clients{} // Without a claim, there is no namespace.
-	}
-	return clients.Clients{
-		Name: w.Name, Namespace: w.Namespace, Service: chart.FrontendWorkload, Access: w.chroma.Spec.Access, Served: w.servedAccess(), Seed: w.Seed,
-	}
 }
 
 func (f frontDoor) policyTable() feature.Table {
