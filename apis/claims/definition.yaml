@@ -80,8 +80,9 @@ spec:
               Chroma have no effect there, and the condition FieldsIgnored lists them.
             properties:
               access:
-                description: Access says who can use the server. Without tokens, everyone
-                  who can reach the Service can read and change the data.
+                description: Access says who can use the server. Without it, all Pods
+                  of the namespace can read and change the data, and no others can
+                  connect.
                 properties:
                   allowAnonymous:
                     description: AllowAnonymous opens a server that has required tokens.
@@ -91,7 +92,8 @@ spec:
                     description: |-
                       AllowFrom are the peers of a NetworkPolicy, like podSelector: {matchLabels: {app: api}}. Only they can reach the port for clients, if the
                       network of the cluster enforces NetworkPolicies. Backups, restores and copies in the same namespace need no peer.
-                      Empty: no NetworkPolicy.
+                      For everyone: [{namespaceSelector: {}}, {ipBlock: {cidr: 0.0.0.0/0}}]. Empty: a new Chroma admits only its own namespace,
+                      unless it has tokens or a Service of the type NodePort or LoadBalancer.
                     items:
                       description: |-
                         NetworkPolicyPeer describes a peer to allow traffic to/from. Only certain combinations of
@@ -7169,6 +7171,31 @@ spec:
                 description: MigratedVersion is the newest version that migrated the
                   database. Distributed only.
                 type: string
+              network:
+                description: Network says who can connect to the endpoint.
+                properties:
+                  audience:
+                    description: |-
+                      Audience is Namespace (only its Pods), AllowFrom (only these peers) or OtherPolicies (only what your own NetworkPolicies admit).
+                      The other values admit everyone, and say why: Everyone (allowFrom says so), Tokens, Exposed (by the type of the Service),
+                      UnknownClients (see openByDefault) or Pending (the NetworkPolicy is not written yet).
+                    type: string
+                  openByDefault:
+                    description: |-
+                      OpenByDefault is true for a Chroma from an earlier release or from ChromaDB.Operator, until it has spec.access.allowFrom.
+                      Its clients are unknown, so it is not limited to its namespace.
+                    type: boolean
+                  otherPolicies:
+                    description: OtherPolicies are the NetworkPolicies that select
+                      the server or its gateway, so that the default admits nobody
+                      there.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                required:
+                - audience
+                type: object
               nextRestoreID:
                 description: NextRestoreID is the id that the next request in the
                   annotation restore needs.

@@ -1,6 +1,6 @@
 # NetworkPolicies for a namespace that denies everything by default. Apply them with -n NAMESPACE.
-# Give each Chroma spec.access.allowFrom. The function's own policies then admit its clients, its gateway, its components
-# and the Jobs. kubectl chroma needs no rule, but the permission to create pods/portforward.
+# Give each Chroma spec.access.allowFrom, because its default admits nobody here. The function's own policies then admit its clients,
+# its gateway, its components and the Jobs. kubectl chroma needs no rule, but the permission to create pods/portforward.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: {name: default-deny}

@@ -65,7 +65,7 @@ func SingleNode() []Entry {
 		waiting(AccessNeedsSecrets, on(ServerReady), "Pod <pod> waits for its volumes. The Secrets in spec.access must exist.",
 			do("To see what is missing", "kubectl events -n <namespace> --for=pod/<pod>"),
 			createToken()),
-		problem(NetworkPolicyRefused, on(ServerReady), "The API server refused the NetworkPolicy for spec.access.allowFrom:",
+		problem(NetworkPolicyRefused, on(ServerReady), "The API server refused the NetworkPolicy that says who may connect:",
 			events,
 			editSpec("To correct spec.access")),
 		waiting(Observing, on(ServerReady, UpgradeBlocked), "Crossplane has not yet read all objects that the function needs.",

@@ -17,11 +17,11 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/manifest"
 )
 
-// exposed warns of a Service that can be reached from outside the cluster, if clients need no token.
+// exposed warns of a Service that can be reached from outside the cluster, if neither tokens nor allowFrom protect it.
 func exposed(of subject) []manifest.Problem {
 	kind := corev1.ServiceType(untyped.Text(of.Unstructured, "spec", "service", "type"))
 	access := as[chroma.Access](untyped.At[map[string]any](of.Unstructured, "spec", "access"))
-	if kind != corev1.ServiceTypeLoadBalancer && kind != corev1.ServiceTypeNodePort || access.RequiresTokens() {
+	if kind != corev1.ServiceTypeLoadBalancer && kind != corev1.ServiceTypeNodePort || access.RequiresTokens() || len(access.AllowFrom) > 0 {
 		return nil
 	}
 	return []manifest.Problem{{Field: "spec.service.type", Warning: true, Message: "everyone who reaches this " + string(kind) +

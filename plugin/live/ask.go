@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/composition"
 	"github.com/function-chroma/function-chroma/function/composition/observe"
 	"github.com/function-chroma/function-chroma/function/feature/backup"
@@ -91,6 +92,9 @@ func (v *View) askAbout(ctx context.Context, client *cluster.Client, change func
 	if err != nil {
 		return nil, fmt.Errorf("cannot ask the function: %w", err)
 	}
+	if assumed := v.assumedPolicy(ctx, client); assumed != nil {
+		request.Observed[chroma.RoleNetworkPolicy] = assumed
+	}
 	agent := &request.Settings.Agent
 	if about == withAgent && agent.Unavailable() {
 		agent.Image, _ = agentOf(v.Pod)["image"].(string)
@@ -156,6 +160,9 @@ func (v *View) source(client *cluster.Client, about subject) predict.Source {
 		if name == backup.AskJobs { // They only explain a condition, which is not worth another permission.
 			return nil, nil
 		}
+		if name == reconcile.AskPolicies {
+			return v.otherPolicies(ctx, client)
+		}
 		if name == reconcile.AskRepository { // The plugin does not read the credentials of the backups.
 			if ConditionOf(v.XR, string(finding.BackupReady)).Reason == string(finding.BackupNeedsSecret) {
 				return nil, nil
@@ -167,6 +174,8 @@ func (v *View) source(client *cluster.Client, about subject) predict.Source {
 		case forbidden && v.SingleNode() && (kind == cluster.Secret() || kind == cluster.ServiceAccount()):
 			v.SecretAssumed = v.SecretAssumed || kind == cluster.Secret() // The function reads only the name.
 			return assumed, nil
+		case forbidden && name == chroma.RoleNetworkPolicy: // The status says that there is none: see assumedPolicy.
+			return nil, nil
 		case forbidden && name == backup.AskAccount:
 			return assumed, nil
 		case forbidden && kind == cluster.Node() && wanted.Name != "":

@@ -28,13 +28,13 @@ func (v *View) Connect(
 	server, unforwarded := client.Connect(ctx, cluster.Endpoint{
 		Pod: pod, Port: workload.Port, Scheme: AccessOf(pod).Scheme(), Path: "/api/v2", Service: service,
 	})
-	if access := v.Chroma.Spec.Access; unforwarded == nil || access == nil || len(access.AllowFrom) == 0 {
+	if unforwarded == nil || !v.mayBlockProxy(unforwarded) {
 		return server, nil
 	}
 	// Callers would take a blocked proxy for a broken server.
 	err := server.Call(ctx, http.MethodGet, "/heartbeat", nil, nil)
 	if _, answered := errors.AsType[cluster.ServerError](err); err != nil && !answered {
-		return nil, fmt.Errorf("with spec.access.allowFrom, you need pods/portforward: %w. "+
+		return nil, fmt.Errorf("a NetworkPolicy protects the server, so you need pods/portforward: %w. "+
 			"The API server's proxy failed too: %s", unforwarded, err.Error())
 	}
 	return server, nil

@@ -128,6 +128,7 @@ func machineryTrouble(m live.Machinery) finding.Reason {
 func chromaPart(v *live.View, out *v1.Status) {
 	of := v.Chroma
 	out.Mode, out.Endpoint = cmp.Or(string(of.Spec.Mode), string(chroma.ModeSingleNode)), of.Status.Endpoint
+	out.Network = v.Network()
 	for _, retry := range of.Status.Retries {
 		out.Retries = append(out.Retries, v1.Retry{Role: retry.Role, Attempts: retry.Attempts, Last: live.Timestamp(retry.Last.Time), Message: retry.Message})
 	}
@@ -165,7 +166,7 @@ func accessOf(v *live.View) string {
 	access := live.AccessOf(v.Pod)
 	switch {
 	case !access.RequiresTokens():
-		return "open to everyone who can reach the Service"
+		return "no token is needed"
 	case !slices.ContainsFunc(v.Clients, func(c token.Client) bool { return c.InLimitedSecret }):
 		access.LimitedTokens = ""
 	}

@@ -40,11 +40,27 @@ func (p printer) sections(s v1.Status) {
 
 func (p printer) access(s v1.Status) {
 	p.line("Endpoint", s.Endpoint)
+	p.network(s)
 	p.line("Access", s.Access)
 	for _, client := range s.InvalidClients {
 		p.wrapped("", "ignored: client "+client.Name+" in Secret "+client.Secret+": "+client.Problem, p.palette.Warn)
 	}
 	p.line("Composite", s.Composite)
+}
+
+// network leaves the lines for the manifest unwrapped, so that they can be copied.
+func (p printer) network(s v1.Status) {
+	if s.Network == nil {
+		return
+	}
+	p.wrapped("Network", s.Network.Message, nil)
+	if s.Network.ManifestLine == "" {
+		return
+	}
+	p.wrapped("", "A new cluster would admit only namespace "+s.Namespace+". Unless your own NetworkPolicies select the server, "+
+		"add one of these lines to spec.access:", nil)
+	p.line("", "  "+s.Network.ManifestLine+"  # everyone")
+	p.line("", "  allowFrom: "+chroma.AllowFromNamespace+"  # only this namespace")
 }
 
 func (p printer) version(s v1.Status) {

@@ -234,18 +234,11 @@ func (s *scene) admitsOnly(outside *scene, job labels.Set, port string, hosts ..
 		{outside, "foreign-job", job.String(), "closed"},
 	}
 	for _, client := range clients {
-		client.in.kubectl("run", client.name, "--labels="+client.labels, "--image="+image("1.5.9"), "--command", "--",
-			"dumb-init", "node", "-e", "setInterval(() => {}, 1000)")
+		client.in.startCaller(client.name, client.labels)
 	}
-	const connect = `const end = state => () => { console.log(state); process.exit() }
-		net.connect({host: %q, port: %s, timeout: 3000}, end("open")).on("error", end("closed")).on("timeout", end("closed"))`
 	for _, client := range clients {
-		client.in.kubectl("wait", "pod/"+client.name, "--for=condition=Ready", "--timeout="+patience.String())
 		for _, host := range hosts {
-			s.wait(host+" "+client.want+" for "+client.name, 30*time.Second, func() (string, bool) {
-				got := client.in.kubectl("exec", client.name, "--", "node", "-e", fmt.Sprintf(connect, host, port))
-				return got, strings.TrimSpace(got) == client.want
-			})
+			client.in.wantPort(client.name, host, port, client.want)
 		}
 		client.in.kubectl("delete", "pod", client.name, "--wait=false")
 	}

@@ -48,6 +48,8 @@ func TestUpgradeFromRelease(t *testing.T) {
 			s.record(filepath.Join(recordings(), name))
 		}
 
+		outside := newScene(t, 0)
+		outside.startCaller("stranger", "app=api")
 		before := s.running()
 		s.installBuild(current)
 		s.waitReconciled()
@@ -56,6 +58,7 @@ func TestUpgradeFromRelease(t *testing.T) {
 		}
 		s.checkProviderConfig()
 		s.checkSingleNode()
+		s.checkStaysOpen(outside)
 		s.checkLostPVC()
 		s.checkDistributed()
 		s.checkValds()
@@ -301,6 +304,14 @@ func (s *upgrade) waitReconciled() {
 		return seen, seen == chroma.PVCObjectName("single")+" "+chroma.LedgerObjectName("single")
 	})
 	time.Sleep(10 * time.Second) // Crossplane reconciles several times.
+}
+
+// checkStaysOpen expects that a Pod of another namespace still reaches both kinds of Chroma, and that status says so.
+func (s *upgrade) checkStaysOpen(outside *scene) {
+	s.Helper()
+	outside.wantPort("stranger", s.pod("single").Status.PodIP, "8000", "open")
+	outside.wantPort("stranger", s.addressOf("rust-frontend-service"), "8000", "open")
+	s.says(s.chromaCommand(fine, "status", "single"), "allowFrom: "+chroma.AllowFromEveryone)
 }
 
 // checkSingleNode with its old Pod, and with the next one.

@@ -35,11 +35,22 @@ func TestExample(t *testing.T) {
 	created := time.Since(began)
 	s.waitReady("demo", "1.5.9")
 	s.logf("TestExample: from apply to Pod created %.2f s, to Ready %.2f s", created.Seconds(), time.Since(began).Seconds())
+	outside := newScene(t, 0)
+	outside.startCaller("stranger", "app=api")
+	s.startCaller("neighbour", "app=api")
 	s.write("demo")
 	s.verify("demo")
 	if got, want := s.chroma("demo").Status.Endpoint, chroma.Endpoint("demo", s.namespace); got != want {
 		t.Errorf("status.endpoint: want %s, got %s", want, got)
 	}
+
+	t.Log("Only its own namespace reaches the server, and Prometheus reaches the metrics from anywhere")
+	address := s.pod("demo").Status.PodIP
+	s.wantPort("neighbour", address, "8000", "open")
+	outside.wantPort("stranger", address, "8001", "open")
+	outside.wantPort("stranger", address, "8000", "closed")
+	s.kubectl("patch", "chroma", "demo", "--type=merge", "-p", "{spec: {access: {allowFrom: "+chroma.AllowFromEveryone+"}}}")
+	outside.wantPort("stranger", address, "8000", "open")
 }
 
 // TestImageSize of the function's package, which is also its runtime image.

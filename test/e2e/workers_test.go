@@ -22,6 +22,7 @@ func (s *scene) addWorkers() {
 		skip.CannotRunf(s.T, "the test adds Nodes, which it does only to its own cluster")
 	}
 	s.Cleanup(s.removeWorkers)
+	s.admitFirstNode()
 	s.powerOn(cluster.Workers()...)
 	s.kubectl("cordon", cluster.NodeName)
 }

@@ -260,15 +260,21 @@ func (r *restored) disturbances() []string {
 }
 
 // contentOf an object. A Service of release A begins to publish unready Pods, which interrupts no client.
-// A NetworkPolicy gains exactly one rule, for the Jobs of its namespace.
+// A NetworkPolicy gains exactly one rule, for the Jobs of its namespace. Its port for backups now admits only the backups of its Chroma.
 func contentOf(object *unstructured.Unstructured) []any {
 	spec := maps.Clone(untyped.At[map[string]any](object, "spec"))
 	delete(spec, "publishNotReadyAddresses")
 	if rules, has := spec["ingress"].([]any); has {
 		spec["ingress"] = slices.DeleteFunc(slices.Clone(rules), func(rule any) bool {
 			text, _ := json.Marshal(rule)
-			return string(text) == `{"from":[{"podSelector":{"matchLabels":{"app.kubernetes.io/component":"transfer",`+
-				`"app.kubernetes.io/managed-by":"function-chroma"}}}],"ports":[{"port":8000,"protocol":"TCP"}]}`
+			return slices.Contains([]string{
+				`{"from":[{"podSelector":{"matchLabels":{"app.kubernetes.io/component":"transfer",` +
+					`"app.kubernetes.io/managed-by":"function-chroma"}}}],"ports":[{"port":8000,"protocol":"TCP"}]}`,
+				`{"ports":[{"port":8001,"protocol":"TCP"},{"port":8003,"protocol":"TCP"}]}`,
+				`{"ports":[{"port":8001,"protocol":"TCP"}]}`,
+				`{"from":[{"podSelector":{"matchLabels":{"app.kubernetes.io/component":"backup","` + chroma.LabelChroma + `":"` +
+					object.GetLabels()[chroma.LabelChroma] + `"}}}],"ports":[{"port":8003,"protocol":"TCP"}]}`,
+			}, string(text))
 		})
 	}
 	return []any{spec, object.Object["data"]}

@@ -57,10 +57,16 @@ func (r *run) needsRestart() bool {
 		strings.Contains(r.message(finding.UpgradeBlocked), "The next restart")
 }
 
-// checkAccess is rule 13: with spec.access, no new server is open to everyone.
+// checkAccess is rule 13: with spec.access, no new server is open to everyone. Without it, the first server has its NetworkPolicy.
 func (o *oracle) checkAccess(c store.Change) {
 	o.checkStaysClosed(decode[corev1.Pod](o.w.t, c.After))
 	if seen := o.seen.read(); seen.chroma.Spec.Access.RequiresTokens() && seen.pod.pod == "" && !protected(decode[corev1.Pod](o.w.t, c.After)) {
 		o.violatef(ruleAccess, "Pod %s is open to everyone", c.After.GetUID())
+	}
+	seen := o.seen.read()
+	status, lacksPolicy := seen.chroma.Status, o.seen.request.GetObserved().GetResources()[chroma.RoleNetworkPolicy] == nil
+	isFirst := status.Image == "" && seen.pod.pod == "" && status.Network != nil && !status.Network.OpenByDefault
+	if isFirst && lacksPolicy && seen.chroma.Spec.Access == nil && seen.chroma.Spec.Service == nil {
+		o.violatef(ruleAccess, "Pod %s starts before its NetworkPolicy", c.After.GetUID())
 	}
 }

@@ -82,8 +82,8 @@ func TestAccessReplacesPodOnce(t *testing.T) {
 	}
 	w.apply(chromaOf("demo", image159, nil))
 	w.settle()
-	if policy() != nil || protected(w.pod("demo")) {
-		t.Error("without spec.access, everyone can reach the server")
+	if !access.IsDefault(policy()) || protected(w.pod("demo")) {
+		t.Error("without spec.access, want the default policy and no tokens")
 	}
 }
 

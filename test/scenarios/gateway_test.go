@@ -387,7 +387,7 @@ func TestRefusedSwitchIsReportedForGateway(t *testing.T) {
 	skip.Below(t, level.Merge)
 	for name, switches := range map[string]func(*unstructured.Unstructured) bool{
 		"demo-rw":     func(o *unstructured.Unstructured) bool { return componentOf(o) == "gateway" },
-		"demo-access": func(o *unstructured.Unstructured) bool { return len(untyped.At[[]any](o, "spec", "ingress")) > 3 },
+		"demo-access": func(o *unstructured.Unstructured) bool { return len(untyped.At[[]any](o, "spec", "ingress")) > 4 },
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, nil)

@@ -52,7 +52,8 @@ type Access struct {
 	TLSSecret *SecretReference `json:"tlsSecret,omitempty"`
 	// AllowFrom are the peers of a NetworkPolicy, like podSelector: {matchLabels: {app: api}}. Only they can reach the port for clients, if the
 	// network of the cluster enforces NetworkPolicies. Backups, restores and copies in the same namespace need no peer.
-	// Empty: no NetworkPolicy.
+	// For everyone: [{namespaceSelector: {}}, {ipBlock: {cidr: 0.0.0.0/0}}]. Empty: a new Chroma admits only its own namespace,
+	// unless it has tokens or a Service of the type NodePort or LoadBalancer.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=64

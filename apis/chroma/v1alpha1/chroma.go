@@ -193,7 +193,7 @@ type ChromaSpec struct {
 	// +kubebuilder:validation:MaxLength=253
 	PriorityClassName string `json:"priorityClassName,omitempty"`
 
-	// Access says who can use the server. Without tokens, everyone who can reach the Service can read and change the data.
+	// Access says who can use the server. Without it, all Pods of the namespace can read and change the data, and no others can connect.
 	// +optional
 	Access *Access `json:"access,omitempty"`
 

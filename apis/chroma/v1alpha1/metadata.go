@@ -68,6 +68,9 @@ const (
 	AnnotationDataIncidentsSettled = Group + "/data-incidents-settled"
 	// AnnotationCreatedFor is the UID of the XR that the function created the PVC for. Such a PVC was empty.
 	AnnotationCreatedFor = Group + "/created-for"
+	// AnnotationClosedByDefault "true" says that a Chroma on this PVC admits only its own namespace by default. It counts when the status is
+	// new or lost. A distributed Chroma has it on its first ServiceAccount.
+	AnnotationClosedByDefault = Group + "/closed-by-default"
 )
 
 // Annotations of the Pod.
@@ -114,7 +117,7 @@ const (
 	// RoleBackup is the CronJob, RoleBackupService the Service through which it reads the data.
 	RoleBackup        = "backup"
 	RoleBackupService = "backup-service"
-	// RoleNetworkPolicy is the NetworkPolicy for the clients in spec.access.allowFrom.
+	// RoleNetworkPolicy is the NetworkPolicy that says who may connect.
 	RoleNetworkPolicy = "network-policy"
 )
 

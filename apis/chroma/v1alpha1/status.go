@@ -85,6 +85,9 @@ type ChromaStatus struct {
 	// IssuedTokensSecret has the tokens of spec.access.clients for the server. While it is set, the server requires tokens, even without that list.
 	// +optional
 	IssuedTokensSecret string `json:"issuedTokensSecret,omitempty"`
+	// Network says who can connect to the endpoint.
+	// +optional
+	Network *NetworkStatus `json:"network,omitempty"`
 	// Pod that runs the server.
 	// +optional
 	Pod string `json:"pod,omitempty"`

@@ -34,7 +34,7 @@ func (r *recorder) RunFunction(ctx context.Context, req *fnv1.RunFunctionRequest
 	return r.Function.RunFunction(ctx, req)
 }
 
-// settled is the last call for a system of 66 objects that runs, as Crossplane makes it: with managed fields, Pods and
+// settled is the last call for a system of 67 objects that runs, as Crossplane makes it: with managed fields, Pods and
 // MemberLists.
 func settled(b *testing.B) (*composition.Function, *fnv1.RunFunctionRequest) {
 	b.Helper()
@@ -58,7 +58,7 @@ func settled(b *testing.B) (*composition.Function, *fnv1.RunFunctionRequest) {
 		b.Fatal(err)
 	}
 	cluster.Advance(5 * time.Minute)
-	if got := len(r.last.GetObserved().GetResources()); got != 66 {
+	if got := len(r.last.GetObserved().GetResources()); got != 67 {
 		b.Fatalf("%d observed objects", got)
 	}
 	return function, r.last
@@ -83,7 +83,7 @@ func BenchmarkDecide(b *testing.B) {
 	}
 }
 
-// BenchmarkCall is a whole call of the function for 66 observed objects, from the request to the response.
+// BenchmarkCall is a whole call of the function for 67 observed objects, from the request to the response.
 func BenchmarkCall(b *testing.B) {
 	function, message := settled(b)
 	var took durations
@@ -92,7 +92,7 @@ func BenchmarkCall(b *testing.B) {
 		start := time.Now()
 		response, err := function.RunFunction(b.Context(), message)
 		took = append(took, time.Since(start))
-		if err != nil || len(response.GetDesired().GetResources()) != 66 {
+		if err != nil || len(response.GetDesired().GetResources()) != 67 {
 			b.Fatalf("%d desired objects: %v", len(response.GetDesired().GetResources()), err)
 		}
 	}

@@ -86,7 +86,7 @@ func TestFailedCheckKeepsRunningSystem(t *testing.T) {
 	c.checks = distributed.Checks{Postgres: bad, ObjectStorage: bad}
 	c.spec()["frontend"] = map[string]any{"replicas": 3}
 	c.pass()
-	if !c.Last.Ready && len(c.Resources()) != 66 {
+	if !c.Last.Ready && len(c.Resources()) != 67 {
 		t.Errorf("the system runs on, got ready %t and %d objects", c.Last.Ready, len(c.Resources()))
 	}
 	if got := c.replicas("deployment-rust-frontend-service"); got != 3 {

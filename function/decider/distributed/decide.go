@@ -4,8 +4,8 @@
 // names? data.go: does the spec have the database and the bucket with the data? history.go and migration.go: which versions migrated
 // the database? course.go: which tiers can start? health.go: do requests work, and is the data indexed? capacity.go: what does a component lack?
 // repair.go: which component needs a
-// restart? resources.go: apply, keep or delete each object? frontdoor.go: how do clients reach the frontends? backups.go: what does a
-// backup read? restore.go: where does a restore write?
+// restart? resources.go: apply, keep or delete each object? frontdoor.go: how do clients reach the frontends? network.go: who may connect?
+// backups.go: what does a backup read? restore.go: where does a restore write?
 package distributed
 
 import (
@@ -79,6 +79,7 @@ func Decide(request reconcile.Request, checks Checks) (reconcile.Result, error) 
 	status := s.status(server, repairs, writes.Retries)
 	status.Backup, status.IncompleteBackup, status.BackupFailure = attempts.Complete, attempts.Incomplete, attempts.Failure
 	status.Restore, status.NextRestoreID = restored.Status, restored.NextID
+	status.Network = s.networkStatus(course)
 	if server.Reason == finding.ComponentsReady && !ofRestore.Unready.None() {
 		status.Phase = s.phase(ofRestore.Unready)
 	}

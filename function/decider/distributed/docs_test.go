@@ -42,7 +42,7 @@ func TestDocumentationWorks(t *testing.T) {
 		c.pass()
 		c.settle()
 	}
-	if !c.Last.Ready || len(c.Resources()) != 68 {
+	if !c.Last.Ready || len(c.Resources()) != 69 {
 		t.Errorf("the example gets ready: %d objects, %+v", len(c.Resources()), c.Last.Conditions)
 	}
 

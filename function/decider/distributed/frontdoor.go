@@ -15,6 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/decider/distributed/chart"
 	"github.com/function-chroma/function-chroma/function/feature"
 	"github.com/function-chroma/function-chroma/function/feature/gateway"
+	"github.com/function-chroma/function-chroma/function/feature/network"
 	"github.com/function-chroma/function-chroma/function/feature/restore"
 	"github.com/function-chroma/function-chroma/function/shared/access"
 	"github.com/function-chroma/function-chroma/function/shared/admission"
@@ -27,22 +28,18 @@ import (
 // ServiceRole is the role of the Service for clients.
 const ServiceRole = "service-" + chart.FrontendWorkload
 
-// A frontDoor is how clients reach the frontends: through the NetworkPolicy of spec.access and the gateway. Both are
-// those of a single-node Chroma.
+// A frontDoor is how clients reach the frontends: through the NetworkPolicy and the gateway. Both are those of a single-node Chroma.
 type frontDoor struct {
 	gateway   gateway.Gateway
-	allowFrom []networkingv1.NetworkPolicyPeer
-	// hasBackups says that the Pods of backups are clients too.
-	hasBackups bool
-	placement  gateway.Placement
-	rules      admission.Rules
+	network   network.Network
+	placement gateway.Placement
+	rules     admission.Rules
 }
 
 func observeFrontDoor(w world, state protocol.State) (frontDoor, error) {
 	spec := w.chroma.Spec
 	frontend := ptr.Deref(ptr.Deref(spec.Distributed, v1alpha1.Distributed{}).Frontend, v1alpha1.Frontend{})
 	door := frontDoor{
-		allowFrom: ptr.Deref(spec.Access, v1alpha1.Access{}).AllowFrom, hasBackups: spec.Backup != nil,
 		placement: gateway.Placement{Spec: v1alpha1.ChromaSpec{
 			NodeSelector: frontend.NodeSelector, Tolerations: frontend.Tolerations, Resources: frontend.Resources,
 			Affinity: frontend.Affinity, ImagePullSecrets: spec.ImagePullSecrets,
@@ -50,7 +47,7 @@ func observeFrontDoor(w world, state protocol.State) (frontDoor, error) {
 	}
 	var service *corev1.Service
 	var policy *networkingv1.NetworkPolicy
-	var errs [4]error
+	var errs [5]error
 	errs[0] = reconcile.DecodeOptional(state.Observed[ServiceRole], &service)
 	errs[1] = reconcile.DecodeOptional(state.Observed[v1alpha1.RoleNetworkPolicy], &policy)
 	door.rules, errs[2] = admission.RulesIn(state.Names)
@@ -58,6 +55,7 @@ func observeFrontDoor(w world, state protocol.State) (frontDoor, error) {
 		Name: w.Name, Namespace: w.Namespace, Service: chart.FrontendWorkload, ServiceRole: ServiceRole, Distributed: true,
 		Spec: spec.Gateway, Access: w.servedAccess(), Agent: w.Settings.Agent, Security: w.Settings.Security,
 	}.Observe(state, service, policy)
+	door.network, errs[4] = w.network(door.gateway).Observe(state)
 	return door, errors.Join(errs[:]...)
 }
 
@@ -69,57 +67,39 @@ func (w world) servedAccess() *v1alpha1.Access {
 	return w.chroma.Spec.Access.OfProxy()
 }
 
-func (f frontDoor) policyTable() feature.Table {
-	return feature.Table{{
-		Role: v1alpha1.RoleNetworkPolicy, APIVersion: "networking.k8s.io/v1", Kind: "NetworkPolicy",
-		Name: v1alpha1.NetworkPolicyName(f.gateway.Name), Wanted: len(f.allowFrom) > 0, Refusal: finding.NetworkPolicyRefused,
-	}}
-}
-
 // composes says whether a role is one of the front door.
 func (f frontDoor) composes(role string) bool {
-	return slices.ContainsFunc(append(f.policyTable(), f.gateway.Table()...), func(row feature.Row) bool {
+	return slices.ContainsFunc(append(f.network.Table(), f.gateway.Table()...), func(row feature.Row) bool {
 		return row.Role == role
 	})
 }
 
 func (f frontDoor) contents() map[string]string {
 	contents := f.gateway.Contents(f.placement)
-	if len(f.allowFrom) > 0 {
-		contents[v1alpha1.RoleNetworkPolicy] = protocol.Hash([]any{f.allowFrom, f.gateway.MayRun()})
-	}
+	maps.Copy(contents, f.network.Contents())
 	return contents
 }
 
 func (f frontDoor) questions(state protocol.State) map[string]reconcile.Requirement {
 	questions := f.gateway.Questions(state)
-	maps.Copy(questions, f.policyTable().NameQuestions(state, f.gateway.Namespace))
+	// Until the Chroma has its ServiceAccount, the audience depends on an answer, and each call would ask for something else.
+	if state.Observed[namespaceRole()] != nil {
+		maps.Copy(questions, f.network.Questions(state))
+	}
 	return questions
 }
 
 // decide about the NetworkPolicy and the gateway.
 func (f frontDoor) decide(in feature.Input, server gateway.Server) (feature.Result, gateway.Routing) {
-	table := f.policyTable()
-	resources := table.Deletions()
-	if table.Wants(v1alpha1.RoleNetworkPolicy) {
-		policy := access.NetworkPolicy(f.gateway.Name, f.gateway.Namespace, f.allowFrom)
-		if f.hasBackups {
-			access.AdmitBackups(policy, f.gateway.Name)
-		}
-		if f.gateway.MayRun() {
-			policy = gateway.CoverGateway(policy)
-		}
-		resources = append(resources, protocol.Applied(v1alpha1.RoleNetworkPolicy, policy))
-	}
-	resources = in.Writable(resources...)
-	server.Placement, server.Rules, server.RestrictsClients = f.placement, f.rules, len(f.allowFrom) > 0
+	resources := in.Writable(f.network.Resource())
+	server.Placement, server.Rules, server.RestrictsClients = f.placement, f.rules, f.network.CoversGateway()
 	result, routing := f.gateway.Decide(in, server)
 	return feature.Merge(feature.Result{Resources: resources}, result), routing
 }
 
-// policyFinding says that the NetworkPolicy of spec.access cannot be written, so that other clients are not kept out.
+// policyFinding says that the NetworkPolicy cannot be written, so that other clients are not kept out.
 func (f frontDoor) policyFinding(state protocol.State, sent []protocol.Resource) finding.Finding {
-	return f.policyTable().WriteFinding(state, sent)
+	return f.network.Table().WriteFinding(state, sent)
 }
 
 // decideFrontDoor tells the front door about the frontends. While the spec is held back, the front door is unchanged.
@@ -142,11 +122,15 @@ func (s system) decideFrontDoor(
 	// The gateway asks for its budget only when settled. Both calls of a reconciliation must ask the same, so only the status counts.
 	server.Settled = conditions[finding.ServerReady].Reason == finding.ComponentsReady &&
 		s.chroma.Status.ObservedGeneration == s.chroma.GetGeneration()
-	answered := reconcile.Answered(s.door.questions(s.writes), s.Required)
 	return s.door.decide(feature.Input{
 		State: s.writes, Facts: s.facts(), Previous: conditions[finding.GatewayReady],
-		ReadOnly: c.reached < chart.TierFoundation || !answered,
+		ReadOnly: !s.changesFrontDoor(c),
 	}, server)
+}
+
+// changesFrontDoor says whether the NetworkPolicy and the gateway follow the spec in this reconciliation.
+func (s system) changesFrontDoor(c course) bool {
+	return c.reached >= chart.TierFoundation && reconcile.Answered(s.door.questions(s.writes), s.Required)
 }
 
 // routeToGateway lets the Service for clients lead to the gateway.

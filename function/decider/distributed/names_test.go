@@ -154,14 +154,14 @@ func TestDeletedObjectIsCreatedAgain(t *testing.T) {
 			if c.has(role) {
 				t.Error("an intent that is kept would make it again the moment it is gone")
 			}
-			if len(c.Resources()) != 65 {
+			if len(c.Resources()) != 66 {
 				t.Errorf("everything else stays, got %d objects", len(c.Resources()))
 			}
 			for range 4 {
 				c.pass()
 				c.settle()
 			}
-			if !c.has(role) || len(c.Resources()) != 66 || !c.Last.Ready {
+			if !c.has(role) || len(c.Resources()) != 67 || !c.Last.Ready {
 				t.Errorf("it comes again: %d objects, ready %t, %+v", len(c.Resources()), c.Last.Ready, c.condition(finding.ServerReady))
 			}
 		})

@@ -38,8 +38,8 @@ func TestTiersStartInOrder(t *testing.T) {
 		t.Fatalf("the API server refuses a RoleBinding whose Role is not there: Roles come a reconciliation before, got %v", roles(c))
 	}
 	c.pass()
-	if len(c.Resources()) != 50 {
-		t.Errorf("the foundation has 50 objects (5 lists, 8 Roles, 23 bindings, 6 Services, 8 accounts), got %d: %v", len(c.Resources()), roles(c))
+	if len(c.Resources()) != 51 {
+		t.Errorf("the foundation has 51 objects (5 lists, 8 Roles, 23 bindings, 6 Services, 8 accounts, 1 policy), got %d: %v", len(c.Resources()), roles(c))
 	}
 	for i, tier := range tiers {
 		c.pass()
@@ -70,7 +70,7 @@ func TestTiersStartInOrder(t *testing.T) {
 	c.pass()
 	status := c.status()
 	if !c.Last.Ready || status.Phase != v1alpha1.PhaseReady || status.Version != "52ce844" ||
-		status.Endpoint != "http://rust-frontend-service.vectors.svc:8000" || len(c.Resources()) != 66 {
+		status.Endpoint != "http://rust-frontend-service.vectors.svc:8000" || len(c.Resources()) != 67 {
 		t.Errorf("all runs and is told so, got ready %t, %d objects, status %+v, %v", c.Last.Ready, len(c.Resources()), status, c.Last.Conditions)
 	}
 	if diff := cmp.Diff([]string{"52ce844"}, status.VersionHistory); diff != "" || status.MigratedVersion != "52ce844" {
@@ -95,8 +95,8 @@ func TestTiersStartInOrder(t *testing.T) {
 
 func TestTiersUpdateInOrder(t *testing.T) {
 	c := running(t, "93652ec")
-	if len(c.Resources()) != 61 {
-		t.Fatalf("version 93652ec has 61 objects, got %d", len(c.Resources()))
+	if len(c.Resources()) != 62 {
+		t.Fatalf("version 93652ec has 62 objects, got %d", len(c.Resources()))
 	}
 	c.spec()["version"] = "52ce844"
 	order := []string{chart.SysDB, chart.LogService, chart.QueryService, chart.Frontend}
@@ -123,7 +123,7 @@ func TestTiersUpdateInOrder(t *testing.T) {
 				t.Fatalf("at the tier of %s, %s runs %s instead of %s", name, other, got, want)
 			}
 		}
-		if len(c.Resources()) < 61 {
+		if len(c.Resources()) < 62 {
 			t.Fatalf("something was dropped: %v", roles(c))
 		}
 		if c.status().Phase != v1alpha1.PhaseUpdating || c.status().Version == "52ce844" {

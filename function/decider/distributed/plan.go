@@ -106,7 +106,8 @@ func planOf(w world) plan {
 	if !refused.None() {
 		return plan{version: version, refused: refused}
 	}
-	values.HasGateway, values.Restart = w.chroma.Spec.Gateway != nil, w.restart()
+	values.ClosedByDefault, values.Restart = !w.openByDefault(), w.restart()
+	values.HasFrontDoor = w.chroma.Spec.Gateway != nil || len(w.allowFrom()) > 0 || values.ClosedByDefault
 	values.Identity = chart.IdentityOf(w.chroma.Spec)
 	for _, observed := range w.workloads {
 		values.RunningAccounts = append(values.RunningAccounts, observed.Spec.Template.Spec.ServiceAccountName)

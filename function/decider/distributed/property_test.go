@@ -84,7 +84,7 @@ func TestTiersKeepTheirOrder(t *testing.T) {
 		c.checks.ObjectStorage = finding.Finding{Reason: finding.CheckPassed}
 		for range 20 {
 			c.settle()
-			if c.checkedPass(rt, seen); c.Last.Ready && len(c.Resources()) == 66 {
+			if c.checkedPass(rt, seen); c.Last.Ready && len(c.Resources()) == 67 {
 				break
 			}
 			// A user runs the command of the condition.
@@ -95,7 +95,7 @@ func TestTiersKeepTheirOrder(t *testing.T) {
 				c.allowDataChange()
 			}
 		}
-		if !c.Last.Ready || len(c.Resources()) != 66 {
+		if !c.Last.Ready || len(c.Resources()) != 67 {
 			rt.Errorf("without failures the system settles: %d objects, %+v", len(c.Resources()), c.Last.Conditions)
 		}
 	})

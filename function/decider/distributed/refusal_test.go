@@ -67,7 +67,7 @@ func TestInvalidWriteKeepsObject(t *testing.T) {
 	c.SetSynced("False", "Unsynced resources: deployment-rust-frontend-service, other")
 	before := generationsOf(c)
 	c.pass()
-	if before["deployment-rust-frontend-service"] != generationsOf(c)["deployment-rust-frontend-service"] || len(c.Resources()) != 66 {
+	if before["deployment-rust-frontend-service"] != generationsOf(c)["deployment-rust-frontend-service"] || len(c.Resources()) != 67 {
 		t.Errorf("the observed objects stay until the next try")
 	}
 	if got := c.condition(finding.UpgradeBlocked); got.Reason != finding.WriteRefused ||

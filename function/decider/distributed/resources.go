@@ -57,7 +57,7 @@ func (s system) policy(role string, c course) protocol.Policy {
 		return protocol.Keep
 	case !isWanted:
 		return protocol.Delete
-	case wanted.Tier > c.reached:
+	case wanted.Tier > c.reached, s.awaitsPolicy(wanted):
 		return protocol.Keep
 	case wanted.Kind == chart.KindJob:
 		return s.migrationPolicy()

@@ -4,7 +4,6 @@ import (
 	"path"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/feature/gateway"
 	"github.com/function-chroma/function-chroma/function/shared/access"
 	"github.com/function-chroma/function-chroma/function/shared/protocol"
 	"github.com/function-chroma/function-chroma/function/shared/workload"
@@ -69,20 +68,4 @@ func (w world) servedAccess() *chroma.Access {
 // endpoint for clients.
 func (w world) endpoint() string {
 	return access.URL(chroma.Endpoint(w.chroma.GetName(), w.chroma.GetNamespace()), w.servedAccess())
-}
-
-func (w world) restrictsClients() bool {
-	return w.chroma.Spec.Access != nil && len(w.chroma.Spec.Access.AllowFrom) > 0
-}
-
-// networkPolicy for the peers that the spec allows.
-func (w world) networkPolicy() protocol.Resource {
-	if !w.restrictsClients() {
-		return protocol.Resource{Role: chroma.RoleNetworkPolicy, Policy: protocol.Delete}
-	}
-	manifest := access.NetworkPolicy(w.chroma.GetName(), w.chroma.GetNamespace(), w.chroma.Spec.Access.AllowFrom)
-	if w.gateway.MayRun() {
-		manifest = gateway.CoverGateway(manifest)
-	}
-	return protocol.Applied(chroma.RoleNetworkPolicy, manifest)
 }

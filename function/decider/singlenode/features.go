@@ -47,7 +47,7 @@ func (a assessment) gatewayPlacement() gateway.Placement {
 func (d decision) serverForGateway() gateway.Server {
 	server := gateway.Server{
 		Placement: d.gatewayPlacement(), WasReady: d.memory.wasReady(), Affinity: d.chroma.Spec.Affinity,
-		RestrictsClients: d.restrictsClients(), Rules: d.rules,
+		RestrictsClients: d.network.CoversGateway(), Rules: d.rules,
 	}
 	switch {
 	case d.pod != nil && d.pod.isReady() && !d.restored.KeepsClientsOut():

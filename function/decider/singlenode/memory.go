@@ -48,6 +48,8 @@ type memory struct {
 	refusals    refusals
 	// issuedTokens is the Secret with the tokens of the clients. Empty: the function issues none.
 	issuedTokens string
+	// network is nil until the function has decided who may connect.
+	network *chroma.NetworkStatus
 
 	phase      chroma.Phase
 	endpoint   string
@@ -123,6 +125,7 @@ func decodeMemory(status chroma.ChromaStatus) memory {
 		growth: growth.Remembered{
 			Sizes: ptr.Deref(status.Sizes, chroma.Sizes{}), Kill: status.LastKill, Cleanup: status.LastCleanup,
 		},
+		network:      status.Network,
 		issuedTokens: status.IssuedTokensSecret,
 		phase:        status.Phase,
 		endpoint:     status.Endpoint,
@@ -160,7 +163,7 @@ func (m memory) encode() *chroma.ChromaStatus {
 		status.Sizes = &m.growth.Sizes
 	}
 	status.IssuedTokensSecret = m.issuedTokens
-	status.Retries = m.refusals.encode()
+	status.Retries, status.Network = m.refusals.encode(), m.network
 	return status
 }
 

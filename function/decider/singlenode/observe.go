@@ -17,6 +17,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/feature/clients"
 	"github.com/function-chroma/function-chroma/function/feature/continuous"
 	"github.com/function-chroma/function-chroma/function/feature/gateway"
+	"github.com/function-chroma/function-chroma/function/feature/network"
 	"github.com/function-chroma/function-chroma/function/feature/restore"
 	"github.com/function-chroma/function-chroma/function/shared/admission"
 	"github.com/function-chroma/function-chroma/function/shared/previous"
@@ -63,6 +64,7 @@ type world struct {
 	rules admission.Rules
 
 	clients    clients.Clients
+	network    network.Network
 	gateway    gateway.Gateway
 	backups    backup.Backups
 	continuous continuous.Backup
@@ -128,7 +130,8 @@ func (w world) ownResources(request reconcile.Request) map[string]*unstructured.
 	table := w.table()
 	own := make(map[string]*unstructured.Unstructured, len(request.Observed))
 	for role, object := range request.Observed {
-		if table.Wants(role) || request.Marked(role, chroma.LabelChroma, request.Name) {
+		isPolicy := role == chroma.RoleNetworkPolicy && object.GetName() == chroma.NetworkPolicyName(request.Name)
+		if table.Wants(role) || isPolicy || request.Marked(role, chroma.LabelChroma, request.Name) {
 			own[role] = object
 		}
 	}
@@ -177,12 +180,13 @@ func (w *world) readFeatures() error {
 	if err := reconcile.DecodeOptional(w.Observed[chroma.RoleNetworkPolicy], &policy); err != nil {
 		return err
 	}
-	var gatewayErr, backupsErr, continuousErr error
+	var gatewayErr, networkErr, backupsErr, continuousErr error
 	w.gateway.Access = w.servedAccess()
 	w.gateway, gatewayErr = w.gateway.Observe(w.State, w.service, policy)
+	w.network, networkErr = w.readNetwork()
 	w.backups, backupsErr = w.backups.Observe(w.State)
 	w.continuous, continuousErr = w.continuous.Observe(w.State)
-	return errors.Join(backupsErr, continuousErr, gatewayErr)
+	return errors.Join(backupsErr, continuousErr, gatewayErr, networkErr)
 }
 
 // readPod also finds what the function sent when it created the Pod, and who has changed the image since.

@@ -207,7 +207,7 @@ func (a assessment) replace() podPlan {
 		if a.needsProxy() {
 			maps.Copy(plan.questions, a.askForAgent())
 		}
-		plan.blocked = finding.First(a.missing(a.blueprint.spec, plan.questions), a.withoutAccess(), a.predictedRefusal())
+		plan.blocked = finding.First(a.missing(a.blueprint.spec, plan.questions), a.withoutAccess(), a.predictedRefusal(), a.policyBeforeOpening())
 		if !plan.blocked.None() {
 			plan.ttl = ttlWaiting
 			return plan

@@ -24,6 +24,7 @@ func (w world) questions() map[string]reconcile.Requirement {
 	questions[askPVC] = reconcile.Requirement{
 		APIVersion: "v1", Kind: "PersistentVolumeClaim", Namespace: namespace, Name: chroma.PVCName(w.chroma.GetName()),
 	}
+	maps.Copy(questions, w.network.Questions(w.State))
 	maps.Copy(questions, w.gateway.Questions(w.State))
 	maps.Copy(questions, w.clients.Questions(w.State))
 	maps.Copy(questions, w.backups.Questions(w.State))

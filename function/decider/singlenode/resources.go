@@ -15,7 +15,7 @@ import (
 func (w world) serverTable() feature.Table {
 	const objectVersion, object = protocol.ObjectAPIVersion, protocol.ObjectKind
 	name := w.chroma.GetName()
-	return feature.Table{{
+	return append(feature.Table{{
 		Role: chroma.RolePod, APIVersion: "v1", Kind: "Pod", Name: chroma.PodName(name),
 		Wanted: true, // Its plan reports a refusal.
 	}, {
@@ -30,10 +30,7 @@ func (w world) serverTable() feature.Table {
 	}, {
 		Role: chroma.RoleService, APIVersion: "v1", Kind: "Service", Name: chroma.ServiceName(name),
 		Wanted: true, Refusal: finding.ServiceRefused,
-	}, {
-		Role: chroma.RoleNetworkPolicy, APIVersion: "networking.k8s.io/v1", Kind: "NetworkPolicy",
-		Name: chroma.NetworkPolicyName(name), Wanted: w.restrictsClients(), Refusal: finding.NetworkPolicyRefused,
-	}}
+	}}, w.network.Table()...)
 }
 
 // table returns all composed resources, also those of the features.
@@ -48,6 +45,7 @@ func (w world) table() feature.Table {
 func (a assessment) contents() map[string]string {
 	spec, contents := a.chroma.Spec, a.gateway.Contents(a.gatewayPlacement())
 	maps.Copy(contents, a.clients.Contents())
+	maps.Copy(contents, a.network.Contents())
 	maps.Copy(contents, a.backups.Contents())
 	maps.Copy(contents, a.continuous.Contents())
 	maps.Copy(contents, a.restore.Contents())
@@ -56,9 +54,6 @@ func (a assessment) contents() map[string]string {
 	contents[chroma.RoleLedger] = string(a.volume.UID)
 	contents[chroma.RoleConfig] = protocol.Hash(a.config)
 	contents[chroma.RoleService] = withGateway(protocol.Hash(spec.Service), spec.Gateway != nil && a.gateway.Available())
-	if a.restrictsClients() {
-		contents[chroma.RoleNetworkPolicy] = withGateway(protocol.Hash(spec.Access.AllowFrom), a.gateway.MayRun())
-	}
 	return contents
 }
 
@@ -74,7 +69,7 @@ func (d decision) desiredResources() []protocol.Resource {
 		d.volume.RecordObject(d.record.Record, d.versions.Readiness),
 		d.configMap(),
 		d.serviceForClients(d.routing),
-		d.networkPolicy(),
+		d.network.Resource(),
 	}
 }
 

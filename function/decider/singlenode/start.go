@@ -70,6 +70,8 @@ func (a assessment) pending(next versioning.Candidate) finding.Finding {
 		return a.recording(next)
 	case !a.hasConfig():
 		return finding.New(finding.ConfigPending, nil)
+	case !a.policyBeforePod().None():
+		return a.policyBeforePod()
 	case a.filling.pending() && !a.continuous.Stopped(a.Now):
 		return finding.Finding{Reason: finding.Observing, Detail: "The continuous backup must save its last step first."}
 	case refusal.Wait > 0:

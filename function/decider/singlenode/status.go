@@ -17,7 +17,7 @@ func (d decision) nextMemory() memory {
 	next.defaultImage = d.versions.Desired.KeptDefault
 	next.volume, next.wal = d.report, d.walAtStop(d.plan.server)
 	next.restored = d.restoredMessage()
-	next.endpoint = d.endpoint()
+	next.endpoint, next.network = d.endpoint(), d.networkStatus()
 	next.generation = d.chroma.GetGeneration()
 	next.refusals = refusals{
 		spec:  d.target.refusedSpec,

@@ -34,6 +34,7 @@ func (w world) desiredPVC() objects.PVC {
 		Mark:        string(w.Owner.UID) + "/" + w.chroma.GetCreationTimestamp().UTC().Format(time.RFC3339),
 		AccessModes: []corev1.PersistentVolumeAccessMode{w.settings.PVCs.AccessMode},
 		Metadata:    storage.Metadata.OrEmpty(),
+		Closed:      !w.network.OpenByDefault,
 	}
 	if size := w.storage().Desired(); size != storage.Size.Value() {
 		desired.Size = *growth.Quantity(size)

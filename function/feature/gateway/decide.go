@@ -48,7 +48,7 @@ type Server struct {
 	Settled bool
 	// Affinity is what the user wants for the server's Pod. It can be nil.
 	Affinity *corev1.Affinity
-	// RestrictsClients says that the server needs a NetworkPolicy.
+	// RestrictsClients says that the desired NetworkPolicy selects the Pods of the gateway.
 	RestrictsClients bool
 	// Rules are the quotas and LimitRanges of the namespace.
 	Rules admission.Rules
@@ -158,7 +158,7 @@ func (d decision) switchingRoles() (roles []string) {
 	if g.Spec == nil && !g.hasObjects() {
 		return nil
 	}
-	if seen.policy != nil && CoversGateway(seen.policy) != g.MayRun() {
+	if seen.policy != nil && CoversGateway(seen.policy) != d.server.RestrictsClients {
 		roles = append(roles, chroma.RoleNetworkPolicy)
 	}
 	if seen.service != nil && LeadsToGateway(seen.service) != d.routing.ToGateway {

@@ -15,6 +15,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/utils/ptr"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -174,6 +175,18 @@ func (g Gateway) MayRun() bool {
 	}
 	running := slices.ContainsFunc(g.observed.pods, func(pod corev1.Pod) bool { return !protocol.Ended(&pod) })
 	return g.hasObjects() && (!g.observed.podsAnswered || running)
+}
+
+// PodLabels returns the labels of the gateway's Pods while it may run, and otherwise nil.
+func (g Gateway) PodLabels() labels.Set {
+	if !g.MayRun() {
+		return nil
+	}
+	var running labels.Set
+	if g.observed.deployment != nil {
+		running = g.observed.deployment.Spec.Template.Labels
+	}
+	return labels.Merge(running, labels.Merge(ptr.Deref(g.Spec, chroma.Gateway{}).PodMetadata.OrEmpty().LabelSet(), Labels(g.Name)))
 }
 
 // Available says whether a Pod of the gateway is ready, and has its Service to the server.

@@ -250,23 +250,14 @@ func CoverGateway(
 ) *applynetworkingv1.NetworkPolicyApplyConfiguration {
 	name := policy.Labels[chroma.LabelChroma]
 	policy.Spec.
-		WithPodSelector(reconcile.Convert[applymetav1.LabelSelectorApplyConfiguration](metav1.LabelSelector{
-			MatchLabels: map[string]string{chroma.LabelChroma: name},
-			MatchExpressions: []metav1.LabelSelectorRequirement{
-				{
-					Key:      workload.LabelComponent,
-					Operator: metav1.LabelSelectorOpIn,
-					Values:   []string{workload.ComponentServer, chroma.ComponentGateway},
-				},
-			},
-		})).
+		WithPodSelector(access.PodsOf(name, workload.ComponentServer, chroma.ComponentGateway)).
 		WithIngress(applynetworkingv1.NetworkPolicyIngressRule().
 			WithFrom(applynetworkingv1.NetworkPolicyPeer().WithPodSelector(podSelector(name))).
 			WithPorts(access.PolicyPort(workload.Port), access.PolicyPort(chroma.GatewayPortHibernated)))
 	return policy
 }
 
-// CoversGateway says whether a NetworkPolicy has what CoverGateway adds. A nil policy does not.
+// CoversGateway says whether the NetworkPolicy of a Chroma selects the Pods of its gateway. A nil policy does not.
 func CoversGateway(policy *networkingv1.NetworkPolicy) bool {
 	return policy != nil &&
 		slices.ContainsFunc(policy.Spec.PodSelector.MatchExpressions, func(r metav1.LabelSelectorRequirement) bool {

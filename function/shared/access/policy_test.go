@@ -40,12 +40,14 @@ func TestNetworkPolicy(t *testing.T) {
 	jobs := &metav1.LabelSelector{MatchLabels: map[string]string{
 		"app.kubernetes.io/managed-by": "function-chroma", "app.kubernetes.io/component": "transfer",
 	}}
+	backups := &metav1.LabelSelector{MatchLabels: map[string]string{"chroma.chromadotnet.org/chroma": "demo", "app.kubernetes.io/component": "backup"}}
 	want := networkingv1.NetworkPolicySpec{
 		PodSelector: metav1.LabelSelector{MatchLabels: workload.ServerSelector("demo")},
 		PolicyTypes: []networkingv1.PolicyType{networkingv1.PolicyTypeIngress},
 		Ingress: []networkingv1.NetworkPolicyIngressRule{
 			{Ports: ports(workload.Port), From: peers},
-			{Ports: ports(workload.AgentPort, 8003)},
+			{Ports: ports(workload.AgentPort)},
+			{Ports: ports(8003), From: []networkingv1.NetworkPolicyPeer{{PodSelector: backups}}},
 			{Ports: ports(workload.Port), From: []networkingv1.NetworkPolicyPeer{{PodSelector: jobs}}},
 		},
 	}

@@ -7,6 +7,8 @@ import chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 const (
 	// AskNeighbours asks for all Pods of a namespace, which can be thousands. No selector finds those that mount a PVC.
 	AskNeighbours = "neighbours"
+	// AskPolicies asks for all NetworkPolicies of a namespace, to find those that select a server.
+	AskPolicies = "network-policies"
 	// AskNodeSizes asks for all Nodes, to learn how much memory a Pod can get.
 	AskNodeSizes = "node-sizes"
 
@@ -31,6 +33,7 @@ func FieldsOfAnswers() map[string][]string {
 	nameAnd := func(paths ...string) []string { return append(paths, "apiVersion", "kind", "metadata.name") }
 	return map[string][]string{
 		AskNeighbours:         nameAnd("metadata.namespace", "metadata.uid", "spec.volumes", "status.phase"),
+		AskPolicies:           nameAnd("metadata.labels", "spec.podSelector", "spec.policyTypes"),
 		AskNodeSizes:          nameAnd("status.allocatable"),
 		AskTokens:             nameAnd(),
 		AskCertificate:        nameAnd(),

@@ -42,6 +42,8 @@ type Status struct {
 	Endpoint string `json:"endpoint,omitempty"`
 	// Who can use the server.
 	Access string `json:"access,omitempty"`
+	// Who can connect to a Chroma.
+	Network *Network `json:"network,omitempty"`
 	// The entries in the Secrets with tokens that the agent ignores. Missing if the user cannot read the Secrets.
 	InvalidClients []Client `json:"invalidClients,omitempty"`
 	// The images of a single-node Chroma, or the versions of a distributed Chroma.

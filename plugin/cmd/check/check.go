@@ -59,6 +59,7 @@ lacks a permission, reconciliation hangs silently. If Crossplane has not applied
 
 The command fails for a full volume, a reached ceiling or a recent kill, which the condition CapacityAvailable reports.
 It also fails while the agent refuses all writes, for example after an error of the disk.
+It says who can connect, but cannot tell whether the network of the cluster enforces NetworkPolicies.
 
 For a running single-node server, the command creates a collection, writes to it and deletes it. The readiness probe does
 not notice a server that cannot write. With --deep, the command also searches each collection, which finds damaged indexes.
@@ -160,6 +161,7 @@ func (c *checker) running(ctx context.Context, argument string) error {
 		v.ReadFrontend(ctx, client)
 	}
 	c.needs(ctx, v.Object)
+	c.network(v)
 	c.tokens(ctx, v)
 	authorized, err := live.Authorize(ctx, client, v.Pod)
 	c.gateway(ctx, v, authorized)

@@ -110,6 +110,7 @@ func TestCheck(t *testing.T) {
 		args  []string
 	}{
 		"healthy":       {state: "ready"},
+		"adopted":       {state: "adopted"},
 		"read-only":     {state: "ready", world: &world{readOnly: true}},
 		"lasting":       {state: "ready", world: &world{lasting: true}},
 		"no-permission": {state: "ready", world: &world{denied: "persistentvolumeclaims"}},

@@ -22,9 +22,9 @@ func TestCompletionFromTheCluster(t *testing.T) {
 		"Namespace": {reason: "Namespaces.", args: []string{"status", "--namespace", "def"}, want: "default\n"},
 		"Reason":    {reason: "Reasons of the table.", args: []string{"explain", "PVCL"}, want: "PVCLost\n"},
 		"Incident": {
-			reason: "Only what has an open incident, with its code.", state: "incident", args: []string{"incident", "show", ""}, want: "demo\tincident efbtlcny-4\n",
+			reason: "Only what has an open incident, with its code.", state: "incident", args: []string{"incident", "show", ""}, want: "demo\tincident fjdqnr2b-4\n",
 		},
-		"Declare":      {reason: "So where it is ended.", state: "incident", args: []string{"incident", "declare", "d"}, want: "demo\tincident efbtlcny-4\n"},
+		"Declare":      {reason: "So where it is ended.", state: "incident", args: []string{"incident", "declare", "d"}, want: "demo\tincident fjdqnr2b-4\n"},
 		"NoIncident":   {reason: "What has none is not completed.", args: []string{"incident", "show", ""}, want: ":4\n"},
 		"IncidentList": {reason: "A list takes no name.", state: "incident", args: []string{"incident", "list", ""}, want: ":4\n"},
 		"Client":       {reason: "The clients of the Chroma.", state: "tokens", args: []string{"token", "revoke", "demo", "a"}, want: "acme\nadmin\n:4\n"},

@@ -122,7 +122,7 @@ same permissions as the real change.
   They list the Chromas to name those with the same Secret.
 - ` + "`status`" + ` reads the progress of a check or a restore from the log of the agent, through ` + "`pods/log`" + `.
 - With ` + "`spec.gateway`" + `, ` + "`restart`, `repair`, `compact` and `upgrade`" + ` need to get ` + "`deployments`" + `.
-  ` + "With `spec.backup`, they need `cronjobs`. With `spec.access.allowFrom`, they need `networkpolicies`." + `
+  ` + "With `spec.backup`, they need `cronjobs`." + `
 - ` + "For a distributed Chroma, `restart` must patch the Chroma." + `
 - ` + "`delete --wait`" + ` of a distributed Chroma also lists its Objects.
 - ` + "`restore` needs `jobs` and must list `pods` for `--at`, and for a lost volume. With `--into`, it creates no Chroma." + `

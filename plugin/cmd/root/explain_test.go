@@ -159,7 +159,7 @@ func TestExplainKnowsNamesInDocs(t *testing.T) {
 	other := regexp.MustCompile(`^(Test|Benchmark|ReadWrite)|(Client|Config|Name|DocumentStore|(Connection|Forbidden|RateLimit|SizeExceeded)Error)$|` +
 		`^(VectorStore|LargeCollection|DaemonSet|StatefulSet|StorageClass|NodePort|LoadBalancer|` +
 		`GitOps|CompositeResourceDefinition|Vald(Operator)?Releases?|MemberLists?|IfNotPresent|CrossNamespacePodAffinity|` +
-		`OwnerReferencesPermissionEnforcement|RoleLedger|ColumnNotFound|NotFound)$`)
+		`OwnerReferencesPermissionEnforcement|RoleLedger|AllowFrom|OtherPolicies|UnknownClients|ColumnNotFound|NotFound)$`)
 	names := regexp.MustCompile("(?m)(?:`|^#+ |alert: )([A-Z]+[a-z]+(?:[A-Z][a-z]+)+)(?:`|$)")
 	pages, err := filepath.Glob(docs + "/../*/*.md")
 	if err != nil || len(pages) == 0 {

@@ -11,7 +11,7 @@ import (
 
 func TestDeclareAtTerminal(t *testing.T) {
 	fixture.Question{
-		State: "incident", Args: []string{"incident", "declare", "demo", "--version", "1.5.9"}, Text: "of chroma default/demo (incident efbtlcny-4)?",
+		State: "incident", Args: []string{"incident", "declare", "demo", "--version", "1.5.9"}, Text: "of chroma default/demo (incident fjdqnr2b-4)?",
 	}.Test(t, map[string]fixture.Reply{
 		"Yes": {Reason: "The user answers yes.", Answer: "y", Want: "chroma default/demo changed", Writes: 1},
 		"No":  {Reason: "The user answers no.", Answer: "n", Code: exit.Error, Want: "not confirmed: nothing was changed"},

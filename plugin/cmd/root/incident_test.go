@@ -87,7 +87,7 @@ func TestDeclare(t *testing.T) {
 			Before: func(s *fixture.Server) {
 				s.Edit("XChroma", "demo-6a5fb", func(u *unstructured.Unstructured) {
 					_ = unstructured.SetNestedField(u.Object, true, "status", "dataVersionUnknown")
-					_ = unstructured.SetNestedField(u.Object, "efbtlcny-4", "status", "dataVersionUnknownIncident")
+					_ = unstructured.SetNestedField(u.Object, "fjdqnr2b-4", "status", "dataVersionUnknownIncident")
 				})
 			},
 		},

@@ -35,9 +35,12 @@ func TestJobWarnsOfNetworkPolicies(t *testing.T) {
 	current := add(access.NetworkPolicy("demo", "default", nobody))
 	older := inTurn(current, set("NetworkPolicy", "demo-access", `{spec: {ingress: [{ports: [{port: 8001}]}]}}`))
 	const farLabels = `{chroma.chromadotnet.org/chroma: far, app.kubernetes.io/component: server}`
-	far := inTurn(add(access.NetworkPolicy("far", "old", nobody)), with(
+	farServer := with(
 		`{apiVersion: v1, kind: Pod, metadata: {namespace: old, name: far-1, labels: `+farLabels+`}}`,
-		`{apiVersion: v1, kind: Service, metadata: {namespace: old, name: far-rw}, spec: {selector: `+farLabels+`}}`))
+		`{apiVersion: v1, kind: Service, metadata: {namespace: old, name: far-rw}, spec: {selector: `+farLabels+`}}`)
+	far := inTurn(add(access.NetworkPolicy("far", "old", nobody)), farServer)
+	farByDefault := inTurn(add(access.NamespacePolicy("far", "old", "server")), farServer)
+	farDenied := inTurn(add(access.ClosedPolicy("far", "old", "server")), farServer, policy("old", "own", `{policyTypes: [Ingress]}`))
 	ofTeam := inTurn(set("Namespace", "default", `{metadata: {labels: {team: a}}}`),
 		policy("old", "team",
 			`{policyTypes: [Ingress], ingress: [{from: [{namespaceSelector: {matchLabels: {team: a}}}]}]}`))
@@ -65,13 +68,18 @@ func TestJobWarnsOfNetworkPolicies(t *testing.T) {
 		"OlderRestore":   {state: "tokens", line: into, before: older, want: []string{patch}},
 		"ReleasedRole":   {state: "tokens", line: toURL, before: older, fault: noList, want: []string{patch}},
 		"OtherNamespace": {state: "tokens", line: fromFar, before: far, want: []string{"kubectl patch chroma far -n old"}},
+		"Default":        {state: "tokens", line: fromFar, before: farByDefault, want: []string{"kubectl patch chroma far -n old --type=merge"}},
+		"DefaultDeny":    {state: "tokens", line: fromFar, before: farDenied, want: []string{"kubectl edit networkpolicy own -n old"}},
 		"PolicyOfUser":   {state: "tokens", line: fromFar, before: inTurn(far, ofTeam)},
 		"Unreadable": {
 			state: "tokens", line: fromFar, before: far, fault: fixture.Forbid("/old/"), want: []string{"cannot check"},
 		},
-		"NoEgress":    {state: "tokens", line: toURL, before: inTurn(current, denied), want: []string{edit}},
-		"Distributed": {state: "distributed-ready", line: toURL, before: denied, want: []string{edit, edit}},
-		"Vald":        {state: "vald-completed", line: intoVald, before: inTurn(agents, denied), want: []string{edit, edit}},
+		"NoEgress": {state: "tokens", line: toURL, before: inTurn(current, denied), want: []string{edit}},
+		"Distributed": {
+			state: "distributed-ready", line: toURL, want: []string{edit, edit},
+			before: inTurn(set("NetworkPolicy", "demo-access", `{spec: {ingress: []}}`), denied),
+		},
+		"Vald": {state: "vald-completed", line: intoVald, before: inTurn(agents, denied), want: []string{edit, edit}},
 		"HeldVald": {
 			state: "vald-completed", line: intoVald, want: []string{"revert it"},
 			before: set("ValdRelease", "default-blue", `{spec: {defaults: {networkPolicy: {enabled: true}}}}`),
@@ -79,7 +87,7 @@ func TestJobWarnsOfNetworkPolicies(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			output, _ := startJob(t, tc.state, tc.line, tc.before, tc.fault)
-			advice := regexp.MustCompile(`kubectl (patch|edit) \S+ \S+ -n \S+|revert it|cannot check`)
+			advice := regexp.MustCompile(`kubectl (patch|edit) \S+ \S+ -n \S+( --type=merge)?|revert it|cannot check`)
 			before, _, _ := strings.Cut(output, "The Job goes on")
 			if diff := cmp.Diff(tc.want, advice.FindAllString(before, -1)); diff != "" {
 				t.Errorf("-want, +got:\n%s\n%s", diff, output)

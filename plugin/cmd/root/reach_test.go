@@ -147,10 +147,12 @@ func TestCommandsReachPodsWithReleasedPermissions(t *testing.T) {
 }
 
 func TestBlockedProxyIsNoBrokenServer(t *testing.T) {
-	got, _ := network{permitted: "get services/proxy", allowFrom: true, proxy: reject}.run(t, "tokens", "check demo")
-	if text := strings.Join(strings.Fields(got.Out), " "); !strings.Contains(text, "you need pods/portforward") ||
-		strings.Contains(text, "cannot create a collection") {
-		t.Errorf("want a skipped check that names the permission, got:\n%s", got)
+	for state, allowFrom := range map[string]bool{"tokens": true, "ready": false} {
+		got, _ := network{permitted: "get services/proxy", allowFrom: allowFrom, proxy: reject}.run(t, state, "check demo")
+		if text := strings.Join(strings.Fields(got.Out), " "); !strings.Contains(text, "you need pods/portforward") ||
+			strings.Contains(text, "cannot create a collection") {
+			t.Errorf("%s: want a skipped check that names the permission, got:\n%s", state, got)
+		}
 	}
 }
 

@@ -69,7 +69,8 @@ func TestReport(t *testing.T) {
 	want := []string{
 		"crossplane/compositionrevision-chromas.chroma.chromadotnet.org-0000001.yaml", "crossplane/function-function-chroma.yaml",
 		"crossplane/functionrevision-function-chroma-abc.yaml", "logs/demo-1.log", "logs/demo-1.previous.log",
-		"objects/chroma-demo.yaml", "objects/configmap-demo-config.yaml", "objects/object-demo-pvc.yaml", "objects/object-demo-version-record.yaml",
+		"objects/chroma-demo.yaml", "objects/configmap-demo-config.yaml", "objects/networkpolicy-demo-access.yaml",
+		"objects/object-demo-pvc.yaml", "objects/object-demo-version-record.yaml",
 		"objects/persistentvolumeclaim-demo-1.yaml", "objects/pod-demo-1.yaml", "objects/service-demo-rw.yaml", "status.txt", "status.yaml",
 		"surroundings/node-node-1.yaml", "surroundings/storageclass-standard.yaml", "version.txt",
 	}

@@ -34,6 +34,9 @@ func TestStatusOfEveryState(t *testing.T) {
 			if server.Has("Deployment", "demo-gateway") {
 				most += 3 // Its Deployment, PodDisruptionBudget and Service.
 			}
+			if server.Has("NetworkPolicy", "demo-access") {
+				most++
+			}
 			if name == "backup-without-account" {
 				most++ // The ServiceAccount that the spec names.
 			}

@@ -67,10 +67,13 @@ func adopt(ctx context.Context, o *change.Options, name string) (change.Action, 
 		owner := pvc.GetOwnerReferences()[0]
 		return refuse("it is deleted together with its owner, %s %s. Remove metadata.ownerReferences first", owner.Kind, owner.Name)
 	}
-	labels := map[string]any{chroma.LabelChroma: of, chroma.LabelManagedBy: chroma.ManagedByOperator}
+	metadata := map[string]any{"labels": map[string]any{chroma.LabelChroma: of, chroma.LabelManagedBy: chroma.ManagedByOperator}}
+	if pvc.GetLabels()[chroma.LabelChroma] != of { // No Chroma of this name has used the PVC, so the new one has no clients yet.
+		metadata["annotations"] = map[string]any{chroma.AnnotationClosedByDefault: chroma.AnnotationTrue}
+	}
 	return o.WithEdit(change.Action{
 		UID: pvc.GetUID(), Notes: notes,
 		Question: fmt.Sprintf("Let a new Chroma %s/%s use the data of PVC %s?", namespace, of, name),
 		Next:     fmt.Sprintf("create a Chroma %s in namespace %s", of, namespace),
-	}, change.Edit{Object: pvc, Fields: map[string]any{"metadata": map[string]any{"labels": labels}}}), nil
+	}, change.Edit{Object: pvc, Fields: map[string]any{"metadata": metadata}}), nil
 }

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
@@ -13,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/shared/access"
 	"github.com/function-chroma/function-chroma/function/shared/workload"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 )
@@ -44,22 +46,30 @@ func (j Job) Warn(ctx context.Context, client *cluster.Client, out io.Writer, ad
 	}
 }
 
-// fix prefers the policy of a Chroma, which opens only that server.
+// fix prefers the policy of a Chroma, which opens only that server. If that policy has no rules, it has left the decision to the others.
 func (c connection) fix(direction networkingv1.PolicyType, blockers []networkingv1.NetworkPolicy) string {
-	for _, policy := range blockers {
-		if name := policy.Labels[chroma.LabelChroma]; policy.Name == chroma.NetworkPolicyName(name) {
-			return fmt.Sprintf("spec.access.allowFrom keeps it out. To admit the Jobs of namespace %s:\n"+
-				`  kubectl patch chroma %s -n %s --type=json -p '[{"op":"add","path":"/spec/access/allowFrom/-","value":%s}]'`,
-				c.from.namespace.name, name, policy.Namespace, peer(c.from, workload.TransferSelector()))
+	jobs, edited := peer(c.from, workload.TransferSelector()), blockers[0]
+	for _, policy := range slices.Backward(blockers) {
+		name := policy.Labels[chroma.LabelChroma]
+		patch := fmt.Sprintf("To admit the Jobs of namespace %s:\n  kubectl patch chroma %s -n %s", c.from.namespace.name, name, policy.Namespace)
+		switch {
+		case policy.Name != chroma.NetworkPolicyName(name):
+			edited = policy
+		case access.IsDefault(&policy):
+			return "The Chroma admits only its own namespace. " + patch +
+				` --type=merge -p '{"spec":{"access":{"allowFrom":[{"podSelector":{}},` + jobs + `]}}}'`
+		case len(policy.Spec.Ingress) > 0:
+			return "spec.access.allowFrom keeps it out. " + patch +
+				` --type=json -p '[{"op":"add","path":"/spec/access/allowFrom/-","value":` + jobs + `}]'`
 		}
 	}
-	field, peers := "ingress", `"from":[`+peer(c.from, workload.TransferSelector())
+	field, peers := "ingress", `"from":[`+jobs
 	if direction == networkingv1.PolicyTypeEgress {
 		field, peers = "egress", `"to":[`+peer(c.to, nil)
 	}
 	return fmt.Sprintf("No NetworkPolicy allows this %s. Add the rule {%s],\"ports\":[{\"port\":%d}]} to spec.%[1]s:\n"+
 		"  kubectl edit networkpolicy %[4]s -n %s",
-		field, peers, c.port.ContainerPort, blockers[0].Name, blockers[0].Namespace)
+		field, peers, c.port.ContainerPort, edited.Name, edited.Namespace)
 }
 
 // peer selects Pods in the namespace of a Pod, as JSON.

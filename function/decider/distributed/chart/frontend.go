@@ -34,8 +34,8 @@ type Proxy struct {
 	Security settings.Security
 }
 
-// asServer gives the frontend's Pods the labels and the port of a single-node server. The gateway, the NetworkPolicy
-// of spec.access, the plugin and Prometheus then find them in the same way.
+// asServer gives the frontend's Pods the labels and the port of a single-node server. The gateway, the NetworkPolicy,
+// the plugin and Prometheus then find them in the same way.
 func asServer(template *applycorev1.PodTemplateSpecApplyConfiguration, values Values) {
 	template.WithLabels(workload.Labels(values.Name))
 	frontend := &template.Spec.Containers[0]

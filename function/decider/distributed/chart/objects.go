@@ -139,6 +139,9 @@ func (v Version) Objects(values Values) []Object {
 			if object.Kind == KindRoleBinding && len(accounts) > 0 {
 				bind(manifest, accounts)
 			}
+			if object.Tier == TierNamespace && values.ClosedByDefault {
+				(&unstructured.Unstructured{Object: manifest}).SetAnnotations(map[string]string{v1alpha1.AnnotationClosedByDefault: v1alpha1.AnnotationTrue})
+			}
 			object.Manifest = manifest
 			objects = append(objects, object)
 			continue

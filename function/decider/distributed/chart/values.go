@@ -38,8 +38,10 @@ type Values struct {
 	Production *profile.Production
 	// Proxy is nil without tokens and TLS.
 	Proxy *Proxy
-	// HasGateway says that a gateway must find the frontends.
-	HasGateway bool
+	// HasFrontDoor says that a gateway or a NetworkPolicy must find the frontends.
+	HasFrontDoor bool
+	// ClosedByDefault is the value of v1alpha1.AnnotationClosedByDefault.
+	ClosedByDefault bool
 	// Restart identifies the last restart that a user has asked for.
 	Restart string
 	// Identity of the Pods.

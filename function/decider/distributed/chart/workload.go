@@ -72,7 +72,7 @@ func (v Version) workload(from template, text json.RawMessage, config string, va
 	if isProtected && (object.Component == CompactionService || object.Component == FnConsumer) {
 		awaitWorkQueue(template.Spec, values.Namespace)
 	}
-	if object.Component == Frontend && (values.isProtected() || values.HasGateway) {
+	if object.Component == Frontend && (values.isProtected() || values.HasFrontDoor) {
 		asServer(template, values)
 	}
 
@@ -110,7 +110,7 @@ func (t template) readPart(values Values) Values {
 
 // withoutFrontDoor returns the values without those that only the frontend reads.
 func withoutFrontDoor(values Values) Values {
-	values.Proxy, values.HasGateway = nil, false
+	values.Proxy, values.HasFrontDoor = nil, false
 	if values.Production != nil {
 		production := *values.Production
 		production.MaxRequests = 0
@@ -153,13 +153,13 @@ func (v Version) userHash(values Values, specified *v1alpha1.Component) string {
 		AllowReset                  bool                `json:",omitempty"`
 		Production                  *profile.Production `json:",omitempty"`
 		Access                      *v1alpha1.Access    `json:",omitempty"`
-		// With a profile or a proxy, a gateway changes no Pod.
+		// With a profile or a proxy, a gateway or a NetworkPolicy changes no Pod.
 		OnlyGateway bool     `json:",omitempty"`
 		Restart     string   `json:",omitempty"`
 		Identity    Identity `json:",omitzero"`
 	}{
 		v.Commit, values.Namespace, values.Registry, values.Postgres, values.Checksums.Postgres, values.S3, values.Checksums.S3,
 		specified, values.AllowReset, values.Production, values.Proxy.secrets(),
-		values.HasGateway && !values.isProtected(), values.Restart, values.Identity,
+		values.HasFrontDoor && !values.isProtected(), values.Restart, values.Identity,
 	})
 }

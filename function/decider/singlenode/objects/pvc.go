@@ -26,6 +26,8 @@ type PVC struct {
 	ObserveOnly bool
 	// Mark says that this function created the PVC, so that it was empty. See chroma.AnnotationCreatedFor.
 	Mark string
+	// Closed is the value of chroma.AnnotationClosedByDefault.
+	Closed bool
 	// Owner under the policy Delete: Kubernetes deletes the PVC with it. Nil: the PVC stays.
 	Owner *protocol.Owner
 	// Metadata that the user adds.
@@ -55,6 +57,9 @@ func (pvc PVC) Annotations() map[string]string {
 	annotations := labels.Merge(pvc.Metadata.Annotations, argoProtection(pvc.Annotated))
 	if pvc.Mark != "" {
 		annotations[chroma.AnnotationCreatedFor] = pvc.Mark
+	}
+	if pvc.Closed {
+		annotations[chroma.AnnotationClosedByDefault] = chroma.AnnotationTrue
 	}
 	return annotations
 }

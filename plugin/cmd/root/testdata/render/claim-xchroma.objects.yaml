@@ -20,6 +20,53 @@ metadata:
   name: demo-config
   namespace: team-a
 ---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: network-policy
+  labels:
+    app.kubernetes.io/component: server
+    app.kubernetes.io/instance: demo
+    app.kubernetes.io/managed-by: function-chroma
+    app.kubernetes.io/name: chroma
+    chroma.chromadotnet.org/chroma: demo
+    crossplane.io/claim-name: demo
+    crossplane.io/claim-namespace: team-a
+    crossplane.io/composite: demo-x7k2p
+  name: demo-access
+  namespace: team-a
+spec:
+  ingress:
+  - from:
+    - podSelector: {}
+    ports:
+    - port: 8000
+      protocol: TCP
+    - endPort: 7999
+      port: 1
+      protocol: TCP
+    - endPort: 65535
+      port: 8004
+      protocol: TCP
+  - ports:
+    - port: 8001
+      protocol: TCP
+  - from:
+    - podSelector:
+        matchLabels:
+          app.kubernetes.io/component: backup
+          chroma.chromadotnet.org/chroma: demo
+    ports:
+    - port: 8003
+      protocol: TCP
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/component: server
+      chroma.chromadotnet.org/chroma: demo
+  policyTypes:
+  - Ingress
+---
 apiVersion: kubernetes.m.crossplane.io/v1alpha1
 kind: Object
 metadata:
@@ -45,6 +92,7 @@ spec:
         annotations:
           argocd.argoproj.io/compare-options: IgnoreExtraneous
           argocd.argoproj.io/sync-options: Prune=false,Delete=false
+          chroma.chromadotnet.org/closed-by-default: "true"
           chroma.chromadotnet.org/created-for: f1bbcd88-0000-4000-8000-000000000008/2026-01-01T00:00:00Z
         labels:
           app.kubernetes.io/component: server
@@ -54,7 +102,7 @@ spec:
           chroma.chromadotnet.org/chroma: demo
         name: demo-1
         namespace: team-a
-        uid: 6a99b44c-0000-4000-8000-00000000000c
+        uid: 08d12dfd-0000-4000-8000-00000000000d
       spec:
         accessModes:
         - ReadWriteOnce
@@ -74,7 +122,7 @@ apiVersion: kubernetes.m.crossplane.io/v1alpha1
 kind: Object
 metadata:
   annotations:
-    chroma.chromadotnet.org/reconcile-request: "41"
+    chroma.chromadotnet.org/reconcile-request: "42"
     crossplane.io/composition-resource-name: version-record
   labels:
     app.kubernetes.io/component: server
@@ -98,7 +146,7 @@ spec:
           chroma.chromadotnet.org/data-incidents-settled: ""
           chroma.chromadotnet.org/data-product: chroma
           chroma.chromadotnet.org/data-ready: chroma=1.5.9
-          chroma.chromadotnet.org/data-record: 6a99b44c-0000-4000-8000-00000000000c/3
+          chroma.chromadotnet.org/data-record: 08d12dfd-0000-4000-8000-00000000000d/3
           chroma.chromadotnet.org/data-schema: "1"
           chroma.chromadotnet.org/data-version: 1.5.9
           chroma.chromadotnet.org/data-version-unknown: ""
@@ -106,7 +154,7 @@ spec:
           chroma.chromadotnet.org/recovery-image: docker.io/chromadb/chroma:1.5.9
         name: demo-1
         namespace: team-a
-        uid: 6a99b44c-0000-4000-8000-00000000000c
+        uid: 08d12dfd-0000-4000-8000-00000000000d
   managementPolicies:
   - Observe
   - Create
@@ -123,7 +171,7 @@ metadata:
       persist_path: /data
       port: 8000
       stdout_tracing: true
-    chroma.chromadotnet.org/data-before: '{"dataRecord":"6a99b44c-0000-4000-8000-00000000000c/0","dataSchema":1}'
+    chroma.chromadotnet.org/data-before: '{"dataRecord":"08d12dfd-0000-4000-8000-00000000000d/0","dataSchema":1}'
     chroma.chromadotnet.org/user-hash: 912267bfaa0f3ba3
     chroma.chromadotnet.org/wanted-agent: ghcr.io/function-chroma/function-chroma:v0.1.0
     chroma.chromadotnet.org/wanted-image: docker.io/chromadb/chroma:1.5.9
@@ -271,7 +319,7 @@ spec:
   - args:
     - prepare
     - --folder=/data
-    - --pvc=6a99b44c-0000-4000-8000-00000000000c
+    - --pvc=08d12dfd-0000-4000-8000-00000000000d
     - --version=chroma=1.5.9
     command:
     - /agent
@@ -367,12 +415,13 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    chroma.chromadotnet.org/closed-by-default: "true"
     chroma.chromadotnet.org/created-for: f1bbcd88-0000-4000-8000-000000000008/2026-01-01T00:00:00Z
     chroma.chromadotnet.org/data-ahead: ""
     chroma.chromadotnet.org/data-incidents-settled: ""
     chroma.chromadotnet.org/data-product: chroma
     chroma.chromadotnet.org/data-ready: chroma=1.5.9
-    chroma.chromadotnet.org/data-record: 6a99b44c-0000-4000-8000-00000000000c/3
+    chroma.chromadotnet.org/data-record: 08d12dfd-0000-4000-8000-00000000000d/3
     chroma.chromadotnet.org/data-schema: "1"
     chroma.chromadotnet.org/data-version: 1.5.9
     chroma.chromadotnet.org/data-version-unknown: ""

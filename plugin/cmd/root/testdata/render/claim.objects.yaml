@@ -20,6 +20,53 @@ metadata:
   name: demo-config
   namespace: team-a
 ---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: network-policy
+  labels:
+    app.kubernetes.io/component: server
+    app.kubernetes.io/instance: demo
+    app.kubernetes.io/managed-by: function-chroma
+    app.kubernetes.io/name: chroma
+    chroma.chromadotnet.org/chroma: demo
+    crossplane.io/claim-name: demo
+    crossplane.io/claim-namespace: team-a
+    crossplane.io/composite: demo-6a5fb
+  name: demo-access
+  namespace: team-a
+spec:
+  ingress:
+  - from:
+    - podSelector: {}
+    ports:
+    - port: 8000
+      protocol: TCP
+    - endPort: 7999
+      port: 1
+      protocol: TCP
+    - endPort: 65535
+      port: 8004
+      protocol: TCP
+  - ports:
+    - port: 8001
+      protocol: TCP
+  - from:
+    - podSelector:
+        matchLabels:
+          app.kubernetes.io/component: backup
+          chroma.chromadotnet.org/chroma: demo
+    ports:
+    - port: 8003
+      protocol: TCP
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/component: server
+      chroma.chromadotnet.org/chroma: demo
+  policyTypes:
+  - Ingress
+---
 apiVersion: kubernetes.m.crossplane.io/v1alpha1
 kind: Object
 metadata:
@@ -45,6 +92,7 @@ spec:
         annotations:
           argocd.argoproj.io/compare-options: IgnoreExtraneous
           argocd.argoproj.io/sync-options: Prune=false,Delete=false
+          chroma.chromadotnet.org/closed-by-default: "true"
           chroma.chromadotnet.org/created-for: 8ff34739-0000-4000-8000-000000000009/2026-01-01T00:00:00Z
         labels:
           app.kubernetes.io/component: server
@@ -54,7 +102,7 @@ spec:
           chroma.chromadotnet.org/chroma: demo
         name: demo-1
         namespace: team-a
-        uid: 08d12dfd-0000-4000-8000-00000000000d
+        uid: a708a7ae-0000-4000-8000-00000000000e
       spec:
         accessModes:
         - ReadWriteOnce
@@ -74,7 +122,7 @@ apiVersion: kubernetes.m.crossplane.io/v1alpha1
 kind: Object
 metadata:
   annotations:
-    chroma.chromadotnet.org/reconcile-request: "50"
+    chroma.chromadotnet.org/reconcile-request: "51"
     crossplane.io/composition-resource-name: version-record
   labels:
     app.kubernetes.io/component: server
@@ -98,7 +146,7 @@ spec:
           chroma.chromadotnet.org/data-incidents-settled: ""
           chroma.chromadotnet.org/data-product: chroma
           chroma.chromadotnet.org/data-ready: chroma=1.5.9
-          chroma.chromadotnet.org/data-record: 08d12dfd-0000-4000-8000-00000000000d/3
+          chroma.chromadotnet.org/data-record: a708a7ae-0000-4000-8000-00000000000e/3
           chroma.chromadotnet.org/data-schema: "1"
           chroma.chromadotnet.org/data-version: 1.5.9
           chroma.chromadotnet.org/data-version-unknown: ""
@@ -106,7 +154,7 @@ spec:
           chroma.chromadotnet.org/recovery-image: docker.io/chromadb/chroma:1.5.9
         name: demo-1
         namespace: team-a
-        uid: 08d12dfd-0000-4000-8000-00000000000d
+        uid: a708a7ae-0000-4000-8000-00000000000e
   managementPolicies:
   - Observe
   - Create
@@ -123,7 +171,7 @@ metadata:
       persist_path: /data
       port: 8000
       stdout_tracing: true
-    chroma.chromadotnet.org/data-before: '{"dataRecord":"08d12dfd-0000-4000-8000-00000000000d/0","dataSchema":1}'
+    chroma.chromadotnet.org/data-before: '{"dataRecord":"a708a7ae-0000-4000-8000-00000000000e/0","dataSchema":1}'
     chroma.chromadotnet.org/user-hash: 912267bfaa0f3ba3
     chroma.chromadotnet.org/wanted-agent: ghcr.io/function-chroma/function-chroma:v0.1.0
     chroma.chromadotnet.org/wanted-image: docker.io/chromadb/chroma:1.5.9
@@ -271,7 +319,7 @@ spec:
   - args:
     - prepare
     - --folder=/data
-    - --pvc=08d12dfd-0000-4000-8000-00000000000d
+    - --pvc=a708a7ae-0000-4000-8000-00000000000e
     - --version=chroma=1.5.9
     command:
     - /agent
@@ -367,12 +415,13 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    chroma.chromadotnet.org/closed-by-default: "true"
     chroma.chromadotnet.org/created-for: 8ff34739-0000-4000-8000-000000000009/2026-01-01T00:00:00Z
     chroma.chromadotnet.org/data-ahead: ""
     chroma.chromadotnet.org/data-incidents-settled: ""
     chroma.chromadotnet.org/data-product: chroma
     chroma.chromadotnet.org/data-ready: chroma=1.5.9
-    chroma.chromadotnet.org/data-record: 08d12dfd-0000-4000-8000-00000000000d/3
+    chroma.chromadotnet.org/data-record: a708a7ae-0000-4000-8000-00000000000e/3
     chroma.chromadotnet.org/data-schema: "1"
     chroma.chromadotnet.org/data-version: 1.5.9
     chroma.chromadotnet.org/data-version-unknown: ""

@@ -10,6 +10,7 @@ deployment.apps/rust-frontend-service
 deployment.apps/sysdb
 job.batch/sysdb-migration-52ce844
 networkpolicy.networking.k8s.io/chroma-components
+networkpolicy.networking.k8s.io/vectors-access
 object.kubernetes.m.crossplane.io/compaction-service-memberlist
 object.kubernetes.m.crossplane.io/fn-consumer-memberlist
 object.kubernetes.m.crossplane.io/garbage-collection-service-memberlist

@@ -45,6 +45,7 @@ spec:
         annotations:
           argocd.argoproj.io/compare-options: IgnoreExtraneous
           argocd.argoproj.io/sync-options: Prune=false,Delete=false
+          chroma.chromadotnet.org/closed-by-default: "true"
           chroma.chromadotnet.org/created-for: 2e2ac0ea-0000-4000-8000-00000000000a/2026-01-01T00:00:00Z
         labels:
           app.kubernetes.io/component: server
@@ -396,6 +397,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    chroma.chromadotnet.org/closed-by-default: "true"
     chroma.chromadotnet.org/created-for: 2e2ac0ea-0000-4000-8000-00000000000a/2026-01-01T00:00:00Z
     chroma.chromadotnet.org/data-ahead: ""
     chroma.chromadotnet.org/data-incidents-settled: ""

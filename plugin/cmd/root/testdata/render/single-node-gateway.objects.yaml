@@ -129,6 +129,56 @@ spec:
         topologyKey: kubernetes.io/hostname
         whenUnsatisfiable: ScheduleAnyway
 ---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: network-policy
+  labels:
+    app.kubernetes.io/component: server
+    app.kubernetes.io/instance: patient
+    app.kubernetes.io/managed-by: function-chroma
+    app.kubernetes.io/name: chroma
+    chroma.chromadotnet.org/chroma: patient
+    crossplane.io/composite: patient
+  name: patient-access
+  namespace: default
+spec:
+  ingress:
+  - from:
+    - podSelector: {}
+    ports:
+    - port: 8000
+      protocol: TCP
+    - endPort: 7999
+      port: 1
+      protocol: TCP
+    - endPort: 65535
+      port: 8004
+      protocol: TCP
+  - ports:
+    - port: 8001
+      protocol: TCP
+  - from:
+    - podSelector:
+        matchLabels:
+          app.kubernetes.io/component: backup
+          chroma.chromadotnet.org/chroma: patient
+    ports:
+    - port: 8003
+      protocol: TCP
+  podSelector:
+    matchExpressions:
+    - key: app.kubernetes.io/component
+      operator: In
+      values:
+      - server
+      - gateway
+    matchLabels:
+      chroma.chromadotnet.org/chroma: patient
+  policyTypes:
+  - Ingress
+---
 apiVersion: kubernetes.m.crossplane.io/v1alpha1
 kind: Object
 metadata:
@@ -152,6 +202,7 @@ spec:
         annotations:
           argocd.argoproj.io/compare-options: IgnoreExtraneous
           argocd.argoproj.io/sync-options: Prune=false,Delete=false
+          chroma.chromadotnet.org/closed-by-default: "true"
           chroma.chromadotnet.org/created-for: 538453d7-0000-4000-8000-000000000007/2026-01-01T00:00:00Z
         labels:
           app.kubernetes.io/component: server
@@ -161,7 +212,7 @@ spec:
           chroma.chromadotnet.org/chroma: patient
         name: patient-1
         namespace: default
-        uid: 6a99b44c-0000-4000-8000-00000000000c
+        uid: 08d12dfd-0000-4000-8000-00000000000d
       spec:
         accessModes:
         - ReadWriteOnce
@@ -181,7 +232,7 @@ apiVersion: kubernetes.m.crossplane.io/v1alpha1
 kind: Object
 metadata:
   annotations:
-    chroma.chromadotnet.org/reconcile-request: "44"
+    chroma.chromadotnet.org/reconcile-request: "45"
     crossplane.io/composition-resource-name: version-record
   labels:
     app.kubernetes.io/component: server
@@ -203,7 +254,7 @@ spec:
           chroma.chromadotnet.org/data-incidents-settled: ""
           chroma.chromadotnet.org/data-product: chroma
           chroma.chromadotnet.org/data-ready: chroma=1.5.9
-          chroma.chromadotnet.org/data-record: 6a99b44c-0000-4000-8000-00000000000c/3
+          chroma.chromadotnet.org/data-record: 08d12dfd-0000-4000-8000-00000000000d/3
           chroma.chromadotnet.org/data-schema: "1"
           chroma.chromadotnet.org/data-version: 1.5.9
           chroma.chromadotnet.org/data-version-unknown: ""
@@ -211,7 +262,7 @@ spec:
           chroma.chromadotnet.org/recovery-image: docker.io/chromadb/chroma:1.5.9
         name: patient-1
         namespace: default
-        uid: 6a99b44c-0000-4000-8000-00000000000c
+        uid: 08d12dfd-0000-4000-8000-00000000000d
   managementPolicies:
   - Observe
   - Create
@@ -228,7 +279,7 @@ metadata:
       persist_path: /data
       port: 8000
       stdout_tracing: true
-    chroma.chromadotnet.org/data-before: '{"dataRecord":"6a99b44c-0000-4000-8000-00000000000c/0","dataSchema":1}'
+    chroma.chromadotnet.org/data-before: '{"dataRecord":"08d12dfd-0000-4000-8000-00000000000d/0","dataSchema":1}'
     chroma.chromadotnet.org/user-hash: 912267bfaa0f3ba3
     chroma.chromadotnet.org/wanted-agent: ghcr.io/function-chroma/function-chroma:v0.1.0
     chroma.chromadotnet.org/wanted-image: docker.io/chromadb/chroma:1.5.9
@@ -374,7 +425,7 @@ spec:
   - args:
     - prepare
     - --folder=/data
-    - --pvc=6a99b44c-0000-4000-8000-00000000000c
+    - --pvc=08d12dfd-0000-4000-8000-00000000000d
     - --version=chroma=1.5.9
     command:
     - /agent
@@ -517,12 +568,13 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    chroma.chromadotnet.org/closed-by-default: "true"
     chroma.chromadotnet.org/created-for: 538453d7-0000-4000-8000-000000000007/2026-01-01T00:00:00Z
     chroma.chromadotnet.org/data-ahead: ""
     chroma.chromadotnet.org/data-incidents-settled: ""
     chroma.chromadotnet.org/data-product: chroma
     chroma.chromadotnet.org/data-ready: chroma=1.5.9
-    chroma.chromadotnet.org/data-record: 6a99b44c-0000-4000-8000-00000000000c/3
+    chroma.chromadotnet.org/data-record: 08d12dfd-0000-4000-8000-00000000000d/3
     chroma.chromadotnet.org/data-schema: "1"
     chroma.chromadotnet.org/data-version: 1.5.9
     chroma.chromadotnet.org/data-version-unknown: ""

@@ -382,6 +382,49 @@ spec:
         secret:
           secretName: team-tls
 ---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: network-policy
+  labels:
+    app.kubernetes.io/component: server
+    app.kubernetes.io/instance: team
+    app.kubernetes.io/managed-by: function-chroma
+    app.kubernetes.io/name: chroma
+    chroma.chromadotnet.org/chroma: team
+    crossplane.io/composite: team
+  name: team-access
+  namespace: default
+spec:
+  ingress:
+  - ports:
+    - port: 8000
+      protocol: TCP
+    - endPort: 7999
+      port: 1
+      protocol: TCP
+    - endPort: 65535
+      port: 8004
+      protocol: TCP
+  - ports:
+    - port: 8001
+      protocol: TCP
+  - from:
+    - podSelector:
+        matchLabels:
+          app.kubernetes.io/component: backup
+          chroma.chromadotnet.org/chroma: team
+    ports:
+    - port: 8003
+      protocol: TCP
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/component: server
+      chroma.chromadotnet.org/chroma: team
+  policyTypes:
+  - Ingress
+---
 apiVersion: kubernetes.m.crossplane.io/v1alpha1
 kind: Object
 metadata:
@@ -405,6 +448,7 @@ spec:
         annotations:
           argocd.argoproj.io/compare-options: IgnoreExtraneous
           argocd.argoproj.io/sync-options: Prune=false,Delete=false
+          chroma.chromadotnet.org/closed-by-default: "true"
           chroma.chromadotnet.org/created-for: 8ff34739-0000-4000-8000-000000000009/2026-01-01T00:00:00Z
         labels:
           app.kubernetes.io/component: server
@@ -414,7 +458,7 @@ spec:
           chroma.chromadotnet.org/chroma: team
         name: team-1
         namespace: default
-        uid: e3779b10-0000-4000-8000-000000000010
+        uid: 81af14c1-0000-4000-8000-000000000011
       spec:
         accessModes:
         - ReadWriteOnce
@@ -434,7 +478,7 @@ apiVersion: kubernetes.m.crossplane.io/v1alpha1
 kind: Object
 metadata:
   annotations:
-    chroma.chromadotnet.org/reconcile-request: "50"
+    chroma.chromadotnet.org/reconcile-request: "51"
     crossplane.io/composition-resource-name: version-record
   labels:
     app.kubernetes.io/component: server
@@ -456,7 +500,7 @@ spec:
           chroma.chromadotnet.org/data-incidents-settled: ""
           chroma.chromadotnet.org/data-product: chroma
           chroma.chromadotnet.org/data-ready: chroma=1.5.9
-          chroma.chromadotnet.org/data-record: e3779b10-0000-4000-8000-000000000010/3
+          chroma.chromadotnet.org/data-record: 81af14c1-0000-4000-8000-000000000011/3
           chroma.chromadotnet.org/data-schema: "1"
           chroma.chromadotnet.org/data-version: 1.5.9
           chroma.chromadotnet.org/data-version-unknown: ""
@@ -464,7 +508,7 @@ spec:
           chroma.chromadotnet.org/recovery-image: docker.io/chromadb/chroma:1.5.9
         name: team-1
         namespace: default
-        uid: e3779b10-0000-4000-8000-000000000010
+        uid: 81af14c1-0000-4000-8000-000000000011
   managementPolicies:
   - Observe
   - Create
@@ -481,7 +525,7 @@ metadata:
       persist_path: /data
       port: 8000
       stdout_tracing: true
-    chroma.chromadotnet.org/data-before: '{"dataRecord":"e3779b10-0000-4000-8000-000000000010/0","dataSchema":1}'
+    chroma.chromadotnet.org/data-before: '{"dataRecord":"81af14c1-0000-4000-8000-000000000011/0","dataSchema":1}'
     chroma.chromadotnet.org/needs-data: "true"
     chroma.chromadotnet.org/restore-id: on-create
     chroma.chromadotnet.org/user-hash: fcaa1a4a19af772e
@@ -697,7 +741,7 @@ spec:
   - args:
     - prepare
     - --folder=/data
-    - --pvc=e3779b10-0000-4000-8000-000000000010
+    - --pvc=81af14c1-0000-4000-8000-000000000011
     - --version=chroma=1.5.9
     command:
     - /agent
@@ -939,12 +983,13 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    chroma.chromadotnet.org/closed-by-default: "true"
     chroma.chromadotnet.org/created-for: 8ff34739-0000-4000-8000-000000000009/2026-01-01T00:00:00Z
     chroma.chromadotnet.org/data-ahead: ""
     chroma.chromadotnet.org/data-incidents-settled: ""
     chroma.chromadotnet.org/data-product: chroma
     chroma.chromadotnet.org/data-ready: chroma=1.5.9
-    chroma.chromadotnet.org/data-record: e3779b10-0000-4000-8000-000000000010/3
+    chroma.chromadotnet.org/data-record: 81af14c1-0000-4000-8000-000000000011/3
     chroma.chromadotnet.org/data-schema: "1"
     chroma.chromadotnet.org/data-version: 1.5.9
     chroma.chromadotnet.org/data-version-unknown: ""

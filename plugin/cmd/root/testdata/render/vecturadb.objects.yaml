@@ -18,6 +18,51 @@ metadata:
   name: vectura-config
   namespace: default
 ---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: network-policy
+  labels:
+    app.kubernetes.io/component: server
+    app.kubernetes.io/instance: vectura
+    app.kubernetes.io/managed-by: function-chroma
+    app.kubernetes.io/name: chroma
+    chroma.chromadotnet.org/chroma: vectura
+    crossplane.io/composite: vectura
+  name: vectura-access
+  namespace: default
+spec:
+  ingress:
+  - from:
+    - podSelector: {}
+    ports:
+    - port: 8000
+      protocol: TCP
+    - endPort: 7999
+      port: 1
+      protocol: TCP
+    - endPort: 65535
+      port: 8004
+      protocol: TCP
+  - ports:
+    - port: 8001
+      protocol: TCP
+  - from:
+    - podSelector:
+        matchLabels:
+          app.kubernetes.io/component: backup
+          chroma.chromadotnet.org/chroma: vectura
+    ports:
+    - port: 8003
+      protocol: TCP
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/component: server
+      chroma.chromadotnet.org/chroma: vectura
+  policyTypes:
+  - Ingress
+---
 apiVersion: kubernetes.m.crossplane.io/v1alpha1
 kind: Object
 metadata:
@@ -41,6 +86,7 @@ spec:
         annotations:
           argocd.argoproj.io/compare-options: IgnoreExtraneous
           argocd.argoproj.io/sync-options: Prune=false,Delete=false
+          chroma.chromadotnet.org/closed-by-default: "true"
           chroma.chromadotnet.org/created-for: 538453d7-0000-4000-8000-000000000007/2026-01-01T00:00:00Z
         labels:
           app.kubernetes.io/component: server
@@ -50,7 +96,7 @@ spec:
           chroma.chromadotnet.org/chroma: vectura
         name: vectura-1
         namespace: default
-        uid: cc623a9b-0000-4000-8000-00000000000b
+        uid: 6a99b44c-0000-4000-8000-00000000000c
       spec:
         accessModes:
         - ReadWriteOnce
@@ -70,7 +116,7 @@ apiVersion: kubernetes.m.crossplane.io/v1alpha1
 kind: Object
 metadata:
   annotations:
-    chroma.chromadotnet.org/reconcile-request: "41"
+    chroma.chromadotnet.org/reconcile-request: "42"
     crossplane.io/composition-resource-name: version-record
   labels:
     app.kubernetes.io/component: server
@@ -92,7 +138,7 @@ spec:
           chroma.chromadotnet.org/data-incidents-settled: ""
           chroma.chromadotnet.org/data-product: vecturadb
           chroma.chromadotnet.org/data-ready: vecturadb=1.0.0-preview.3
-          chroma.chromadotnet.org/data-record: cc623a9b-0000-4000-8000-00000000000b/3
+          chroma.chromadotnet.org/data-record: 6a99b44c-0000-4000-8000-00000000000c/3
           chroma.chromadotnet.org/data-schema: "1"
           chroma.chromadotnet.org/data-version: 1.0.0-preview.3
           chroma.chromadotnet.org/data-version-unknown: ""
@@ -100,7 +146,7 @@ spec:
           chroma.chromadotnet.org/recovery-image: ghcr.io/vecturadb/vecturadb:1.0.0-preview.3
         name: vectura-1
         namespace: default
-        uid: cc623a9b-0000-4000-8000-00000000000b
+        uid: 6a99b44c-0000-4000-8000-00000000000c
   managementPolicies:
   - Observe
   - Create
@@ -117,7 +163,7 @@ metadata:
       persist_path: /data
       port: 8000
       stdout_tracing: true
-    chroma.chromadotnet.org/data-before: '{"dataRecord":"cc623a9b-0000-4000-8000-00000000000b/0","dataSchema":1}'
+    chroma.chromadotnet.org/data-before: '{"dataRecord":"6a99b44c-0000-4000-8000-00000000000c/0","dataSchema":1}'
     chroma.chromadotnet.org/user-hash: 1c920e08c6228f62
     chroma.chromadotnet.org/wanted-agent: ghcr.io/function-chroma/function-chroma:v0.1.0
     chroma.chromadotnet.org/wanted-image: ghcr.io/vecturadb/vecturadb:1.0.0-preview.3
@@ -263,7 +309,7 @@ spec:
   - args:
     - prepare
     - --folder=/data
-    - --pvc=cc623a9b-0000-4000-8000-00000000000b
+    - --pvc=6a99b44c-0000-4000-8000-00000000000c
     - --version=vecturadb=1.0.0-preview.3
     command:
     - /agent
@@ -357,12 +403,13 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    chroma.chromadotnet.org/closed-by-default: "true"
     chroma.chromadotnet.org/created-for: 538453d7-0000-4000-8000-000000000007/2026-01-01T00:00:00Z
     chroma.chromadotnet.org/data-ahead: ""
     chroma.chromadotnet.org/data-incidents-settled: ""
     chroma.chromadotnet.org/data-product: vecturadb
     chroma.chromadotnet.org/data-ready: vecturadb=1.0.0-preview.3
-    chroma.chromadotnet.org/data-record: cc623a9b-0000-4000-8000-00000000000b/3
+    chroma.chromadotnet.org/data-record: 6a99b44c-0000-4000-8000-00000000000c/3
     chroma.chromadotnet.org/data-schema: "1"
     chroma.chromadotnet.org/data-version: 1.0.0-preview.3
     chroma.chromadotnet.org/data-version-unknown: ""

@@ -1,4 +1,4 @@
-access: open to everyone who can reach the Service
+access: no token is needed
 apiVersion: plugin.chroma.chromadotnet.org/v1
 attention: Downgrade
 conditions:
@@ -38,7 +38,7 @@ crossplane:
 data:
   format: C
   product: chroma
-  record: 2e2ac0ea-0000-4000-8000-00000000000a/3
+  record: cc623a9b-0000-4000-8000-00000000000b/3
   version: 1.5.9
   versions:
     chroma: 1.5.9
@@ -60,7 +60,7 @@ events:
   message: provider-kubernetes is creating PVC demo-1.
   object: Chroma demo
   reason: PVCPending
-- count: 1
+- count: 2
   last: "2026-01-01T00:00:00Z"
   message: Composed resource "pvc" is not yet ready
   object: Chroma demo
@@ -75,11 +75,6 @@ events:
   message: Successfully requested update of external resource
   object: Object demo-pvc
   reason: UpdatedExternalResource
-- count: 1
-  last: "2026-01-01T00:00:00Z"
-  message: Chroma 1.5.9 starts when PVC demo-1 has its version record.
-  object: Chroma demo
-  reason: VersionRecordPending
 - count: 1
   last: "2026-01-01T00:00:00Z"
   message: Pod demo-1 is starting.
@@ -121,6 +116,9 @@ kind: Status
 mode: single-node
 name: demo
 namespace: default
+network:
+  audience: Namespace
+  message: only Pods in namespace default can connect
 nextSteps:
 - command: kubectl chroma allow downgrade demo -n default
   why: To allow it
@@ -143,10 +141,13 @@ pvc:
   policyInEffect: Retain
   requested: 10Gi
   storageClass: standard
-  uid: 2e2ac0ea-0000-4000-8000-00000000000a
+  uid: cc623a9b-0000-4000-8000-00000000000b
 resources:
 - object: ConfigMap demo-config
   role: config
+  state: exists
+- object: NetworkPolicy demo-access
+  role: network-policy
   state: exists
 - object: Pod demo-1
   role: pod

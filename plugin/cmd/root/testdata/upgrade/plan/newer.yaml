@@ -34,7 +34,7 @@ steps:
   pass: 1
   status:
   - 'dataAhead: [chroma]'
-  - 'dataRecord: 2e2ac0ea-0000-4000-8000-00000000000a/5'
+  - 'dataRecord: cc623a9b-0000-4000-8000-00000000000b/5'
   - 'dataVersion: 1.5.10'
   - 'dataVersions.chroma: 1.5.10'
   - 'recoveryImage: docker.io/chromadb/chroma:1.5.10'
@@ -44,7 +44,7 @@ steps:
     - 'spec.forProvider.manifest.metadata.annotations.chroma.chromadotnet.org/data-ahead:
       "" -> chroma'
     - 'spec.forProvider.manifest.metadata.annotations.chroma.chromadotnet.org/data-record:
-      2e2ac0ea-0000-4000-8000-00000000000a/3 -> 2e2ac0ea-0000-4000-8000-00000000000a/5'
+      cc623a9b-0000-4000-8000-00000000000b/3 -> cc623a9b-0000-4000-8000-00000000000b/5'
     - 'spec.forProvider.manifest.metadata.annotations.chroma.chromadotnet.org/data-version:
       1.5.9 -> 1.5.10'
     - 'spec.forProvider.manifest.metadata.annotations.chroma.chromadotnet.org/data-versions:
@@ -74,13 +74,13 @@ steps:
   - object: Pod default/demo-1
     role: pod
     verb: deletes
-- at: 1
+- at: 1.1
   quiet: 4
-- at: 1.5
+- at: 1.6
   by: kubelet
   change: removed Pod default/demo-1
   object: Pod default/demo-1
-- at: 1.6
+- at: 1.7
   conditions:
   - message: Pod demo-1 is starting.
     reason: PodStarting
@@ -92,29 +92,29 @@ steps:
   - object: Pod default/demo-1
     role: pod
     verb: creates
-- at: 1.6
-  quiet: 1
-- at: 1.6
+- at: 1.7
+  quiet: 3
+- at: 1.7
   by: kubelet
   change: 'Pod default/demo-1: Ready=False'
   object: Pod default/demo-1
-- at: 2.1
+- at: 2.2
   quiet: 2
-- at: 2.6
+- at: 2.7
   by: kubelet
   change: 'Pod default/demo-1: Ready=True'
   object: Pod default/demo-1
-- at: 2.6
+- at: 2.7
   conditions:
   - message: Pod demo-1 is ready.
     reason: PodReady
     status: "True"
     type: ServerReady
   object: Chroma default/demo
-  pass: 12
+  pass: 14
   status:
   - 'dataAhead: (none)'
-  - 'dataRecord: 2e2ac0ea-0000-4000-8000-00000000000a/6'
+  - 'dataRecord: cc623a9b-0000-4000-8000-00000000000b/6'
   - 'image: docker.io/chromadb/chroma:1.5.10'
   - 'lastReadySpec: {"image":"docker.io/chromadb/chroma:1.5.10","imagePullPolicy":"IfNotPresent"}'
   - 'phase: Ready'
@@ -126,15 +126,15 @@ steps:
     - 'spec.forProvider.manifest.metadata.annotations.chroma.chromadotnet.org/data-ready:
       chroma=1.5.9 -> chroma=1.5.10'
     - 'spec.forProvider.manifest.metadata.annotations.chroma.chromadotnet.org/data-record:
-      2e2ac0ea-0000-4000-8000-00000000000a/5 -> 2e2ac0ea-0000-4000-8000-00000000000a/6'
+      cc623a9b-0000-4000-8000-00000000000b/5 -> cc623a9b-0000-4000-8000-00000000000b/6'
     object: Object default/demo-version-record
     role: version-record
     verb: changes
-- at: 178.6
+- at: 137.4
   quiet: 10
 to: docker.io/chromadb/chroma:1.5.10
 trial: not tested
-up: 2.6
+up: 2.7
 wayBack: 'Nobody has tested this downgrade: the older server may not start, or may
   read the data wrongly. To allow it: kubectl chroma allow format-downgrade demo -n
   default --image docker.io/chromadb/chroma:1.5.9'
