@@ -120,7 +120,7 @@ func TestLintSuggestsFields(t *testing.T) {
 
 func TestFindingsHaveLines(t *testing.T) {
 	file := head + "spec:\n  storage:\n    size: 10\n  image: example.org/chroma:1.5.9\n---\n" +
-		strings.Replace(head, "demo", "b, lables: {}", 1) + "spec:\n  access:\n    tlsSecret: {name: a}\n  storage: {size: 1Gi}\n" +
+		strings.Replace(head, "demo", "b, lables: {}", 1) + "spec:\n  access:\n    tlsSecret: {}\n  storage: {size: 1Gi}\n" +
 		coreObject("Secret", "a", "stringData:\n  pin: 4711")
 	var got []string
 	for _, item := range lintItems(t, file, exit.Refused) {
@@ -128,7 +128,7 @@ func TestFindingsHaveLines(t *testing.T) {
 	}
 	want := []string{
 		"6 ImplausibleAmount spec.storage.size", "7 ImageNotAllowed ", "11 InvalidObject metadata.lables",
-		"13 InvalidObject spec.access.tokensSecret", "21 InvalidObject ",
+		"14 InvalidObject spec.access.tlsSecret.name", "21 InvalidObject ",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
