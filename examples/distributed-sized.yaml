@@ -15,7 +15,6 @@ spec:
     schedule: "0 3 * * *"
     repositorySecret:
       name: vectors-backup
-    restoreOnCreate: true # A new object waits for the repository, and restores its latest backup.
     keep: {daily: 7, weekly: 4}
   distributed:
     version: 52ce844

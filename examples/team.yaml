@@ -25,5 +25,4 @@ spec:
     schedule: "0 3 * * *"
     repositorySecret: {name: team-backup}
     continuous: {} # Saves new writes every 10 seconds.
-    restoreOnCreate: true # A new object waits for the repository, and restores its latest backup.
     keep: {last: 3, daily: 7, weekly: 4, monthly: 6}

@@ -9,7 +9,6 @@ spec:
   backup: # Create the Secret first, as docs/guides/backup.md says, or remove these lines.
     schedule: "0 3 * * *"
     repositorySecret: {name: products-backup}
-    restoreOnCreate: true # A new object waits for the repository, and restores its latest backup.
     keep: {daily: 7, weekly: 4}
   vectorEngine:
     name: products

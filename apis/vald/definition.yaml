@@ -208,9 +208,10 @@ spec:
                     type: object
                   restoreOnCreate:
                     description: |-
-                      RestoreOnCreate lets a new object without data restore the latest backup with its namespace and name. It starts empty only if the
-                      repository has none, and waits while that is unknown. It changes no existing data. spec.storage.source comes first,
+                      A new object without data restores the latest backup with its namespace and name, unless this field is false. It starts empty only
+                      if the repository has none, and waits while that is unknown. It changes no existing data. spec.storage.source comes first,
                       unless that backup descends from it. A single node also restores that backup if its volume is emptied.
+                      Empty: true for an object that is created with spec.backup, and false for one that gets spec.backup later.
                     type: boolean
                   schedule:
                     description: Schedule in the format of cron, like "0 3 * * *"
@@ -1199,12 +1200,16 @@ spec:
                     type: integer
                   id:
                     description: |-
-                      ID of the request, source for spec.storage.source, on-create for spec.backup.restoreOnCreate, or emptied for a
-                      volume that has lost its data.
+                      ID of the request, source for spec.storage.source, on-create for spec.backup.restoreOnCreate, emptied for a
+                      volume that has lost its data, or interrupted for a restore that a deleted object has left unfinished.
                     type: string
                   message:
                     description: Message is the last result or error of the agent.
                     type: string
+                  onCreate:
+                    description: OnCreate says that the object began with spec.backup.restoreOnCreate,
+                      which then counts as true while the spec omits it.
+                    type: boolean
                   phase:
                     description: |-
                       Phase is Choosing, Filling, Checking or Writing, and in the end Succeeded, StartedEmpty, KeptData, Refused,

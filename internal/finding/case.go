@@ -17,9 +17,9 @@ const (
 	LossUnconfirmed     Case = "loss-unconfirmed"
 	DamagedCopy         Case = "damaged-copy"
 	RestartCompletesLog Case = "restart-completes-log"
-	AwaitsRestore       Case = "awaits-restore"     // The volume is empty, and no server starts on it.
-	EmptyWithBackups    Case = "empty-with-backups" // A server has started on it.
-	EmptyWithoutBackups Case = "empty-without-backups"
+	AwaitsRestore       Case = "awaits-restore" // The volume is empty, and no server starts on it.
+	ServesEmpty         Case = "serves-empty"   // A server has started on it.
+	SeeksBackup         Case = "seeks-backup"   // The Chroma is new, and may have no backup at all.
 )
 
 // Cases of the PVC.

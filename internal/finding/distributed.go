@@ -82,8 +82,8 @@ func Distributed() []Entry {
 			because("This happens when Postgres is restored to an earlier time. The garbage collector has then deleted files that the old state needs."),
 		problem(BucketOutdated, on(ServerReady), "The bucket was emptied, or has an earlier state than Postgres. "+
 			"It lacks files, at least of these collections: <collections>. Their requests or their indexing fail.",
-			advise("Restore the latest state of the bucket. Otherwise delete the Chroma, and apply it with a new database, "+
-				"a new bucket and spec.backup.restoreOnCreate.").
+			advise("Restore the latest state of the bucket. Otherwise delete the Chroma, and apply it with a new database and a new bucket. "+
+				"With spec.backup, it then restores its latest backup.").
 				then(do("First see whether it has a backup", "kubectl chroma backup list <name> -n <namespace>")),
 			do("After you have restored the bucket, empty the caches", "kubectl chroma restart <name> -n <namespace>")).
 			inGeneral("The bucket was emptied, or has an earlier state than Postgres. " +

@@ -18,7 +18,7 @@ func Restore() []Entry {
 			advise("Correct the cause, and run kubectl chroma restore --into again."), cancel).
 			because("After a part of a whole backup, the object is not Ready and has no backups, and latest means that backup."),
 		good(RestoreRefused, on(DataRestored), "The last restore wrote nothing:"),
-		good(RestoreCancelled, on(DataRestored), "The last restore was given up, so records of its backup can be missing."),
+		good(RestoreCancelled, on(DataRestored), "The last restore was given up, so records can be missing."),
 		good(Restored, on(DataRestored), "The restore has ended.").
 			because("The field status.restore.message keeps the agent's message."),
 		good(StartedEmpty, on(DataRestored), "There was no backup to restore, so the server started empty."),

@@ -58,9 +58,10 @@ func SingleNode() []Entry {
 				then(do("To restore another backup", "kubectl chroma restore ID --into <name> -n <namespace>"))).
 			because("Kubernetes repeats the restore from its beginning. The server starts only after a successful restore."),
 		problem(RestoreNeedsAgent, on(ServerReady), "The backup cannot be restored, because the agent cannot run. The server does not start without its data.",
-			advise("Correct the cause, or set agent.mode and agent.image in the installation's settings (the chart's value input, or install --input).")),
+			advise(enableAgent).unless(SeeksBackup),
+			advise(enableAgent).then(patch("To start without looking for a backup instead", `{"backup":{"restoreOnCreate":false}}`)).when(SeeksBackup)),
 		problem(AccessNeedsAgent, on(ServerReady, UpgradeBlocked), "spec.access needs the agent, which checks the tokens. The agent cannot run.",
-			advise("Correct the cause, or set agent.mode and agent.image in the installation's settings (the chart's value input, or install --input).")).
+			advise(enableAgent)).
 			because("Without the agent, a server would be open to everyone who can reach the Service. So the function starts no server. A running server is unchanged."),
 		waiting(AccessNeedsSecrets, on(ServerReady), "Pod <pod> waits for its volumes. The Secrets in spec.access must exist.",
 			do("To see what is missing", "kubectl events -n <namespace> --for=pod/<pod>"),
@@ -211,3 +212,5 @@ func unneeded() Fix {
 func createToken() Fix {
 	return do("To create Secret <tokens-secret> with a token for a client", "kubectl chroma token create <name> CLIENT -n <namespace>")
 }
+
+const enableAgent = "Correct the cause, or set agent.mode and agent.image in the installation's settings (the chart's value input, or install --input)."

@@ -80,12 +80,13 @@ func Volume() []Entry {
 				"did not run, met a full disk, or lost its Node. After one orderly stop of a Pod with the agent, the server can run without it. " +
 				"Without the agent, a power failure can also damage the data."),
 		problem(DataMissing, on(DataIntact, ServerReady, DataRestored), "The volume has lost the data that an earlier server had on it.",
-			do("To restore the latest backup on a new volume", "kubectl chroma restore latest --into <name> -n <namespace> --replace").when(AwaitsRestore),
+			do("To restore the latest backup on a new volume", "kubectl chroma restore latest --into <name> -n <namespace> --replace").
+				when(AwaitsRestore, HasRepository),
 			advise("The server has started empty, so newer backups lack the data.").
-				then(do("To find the ID for restore --replace", "kubectl chroma backup list <name> -n <namespace>")).when(EmptyWithBackups),
-			advise("If the storage still has the old data, connect it again before you write new data."),
-			do("To start without the data", "kubectl chroma restore --cancel --into <name> -n <namespace>").when(AwaitsRestore),
-			do("To go on without the data", "kubectl chroma restart <name> -n <namespace>").when(EmptyWithoutBackups)).
+				then(do("To find the ID for restore --replace", "kubectl chroma backup list <name> -n <namespace>")).when(ServesEmpty, HasRepository),
+			advise("If the storage still has the old data, connect it again before you write new data.").unless(AwaitsRestore),
+			advise("If the storage still has the old data, connect it again.").
+				then(do("To start without the data instead", "kubectl chroma volume accept <name> -n <namespace> --new")).when(AwaitsRestore)).
 			because("The volume may now point to a different folder or disk, for example after a node was reinstalled."),
 		problem(VolumeOutdated, on(DataIntact), "The volume has gone back in time: it lacks writes that the backup <newer> from <time> has. "+
 			"That backup stays, and is still latest.",

@@ -60,7 +60,7 @@ func doubtfulAnnotations(of subject) []manifest.Problem {
 		switch form, value := formOf(key), annotations[key]; {
 		case key == chroma.AnnotationRestore && value != "":
 			message = "a request to restore takes effect once, and a sync can undo the next one: remove it. " +
-				"For a new Chroma, set spec.backup.restoreOnCreate"
+				"A new object with spec.backup restores its latest backup by itself"
 		case !isChroma:
 			continue
 		case strings.HasPrefix(key, chroma.Group+"/") && !slices.Contains(chroma.UserAnnotations(), key):

@@ -30,7 +30,7 @@ func exposed(of subject) []manifest.Problem {
 
 // emptyProtections warns of a key without a value. The API server drops it, so the Chroma lacks what its author has asked for.
 func emptyProtections(of subject) (problems []manifest.Problem) {
-	for _, field := range []string{"access", "backup", "gateway", "backup.continuous", "backup.restoreOnCreate"} {
+	for _, field := range []string{"access", "backup", "gateway", "backup.continuous"} {
 		path := strings.Split("spec."+field, ".")
 		if value, written, _ := unstructured.NestedFieldNoCopy(of.Unstructured.Object, path...); written && value == nil {
 			problems = append(problems, manifest.Problem{

@@ -191,7 +191,7 @@ func (v Volume) CheckNextDiffers(command string) error {
 	return exit.Errorf(exit.Refused, "the volume was not replaced: its provisioner names the folder after the PVC (%s), "+
 		"so the new volume would have the old data.\n"+
 		"To restore the backup as a new Chroma instead:\n  %s\n"+
-		"Or turn restoreOnCreate off, and hibernate the Chroma. "+
+		"Or set spec.backup.restoreOnCreate to false, and hibernate the Chroma. "+
 		"Move the contents of that folder elsewhere, wake the Chroma, and run this command again.",
 		terminal.Escape(folder), command)
 }

@@ -35,7 +35,7 @@ func (p printer) restore(s v1.Status) {
 		p.line("Cause", "the volume has lost its data")
 	}
 	if condition.Reason == string(finding.DataMissing) {
-		phase = "Waiting for you to name a backup"
+		phase = "Waiting for your choice"
 	}
 	p.line("Phase", fmt.Sprintf("%s  %s ago", phase, p.age(last.Time)))
 	p.line("Replacement", p.replacement(s))

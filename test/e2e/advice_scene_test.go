@@ -47,10 +47,10 @@ func admit(d *disaster) *patient {
 	return p
 }
 
-// singlePatient has no restoreOnCreate, so it needs its user.
+// singlePatient does not restore by itself, so it needs its user.
 func singlePatient(t *testing.T, port string) *patient {
 	t.Helper()
-	c := newSingleNodeVictim(t, port, 12, map[string]any{"backup": yearlyBackup()})
+	c := newSingleNodeVictim(t, port, 12, map[string]any{"backup": manualBackup()})
 	c.setInFile("spec.backup.schedule", dailyLater)
 	c.setInFile("spec.crossplane.compositionRef.name", compositionOfChromas)
 	return admit(c.disaster)
@@ -58,7 +58,7 @@ func singlePatient(t *testing.T, port string) *patient {
 
 func hostPathPatient(t *testing.T, port string) *patient {
 	t.Helper()
-	c := newSingleNodeVictim(t, port, 0, map[string]any{"backup": yearlyBackup()})
+	c := newSingleNodeVictim(t, port, 0, map[string]any{"backup": manualBackup()})
 	c.setInFile("spec.backup.schedule", dailyLater)
 	c.setInFile("spec.crossplane.compositionRef.name", compositionOfChromas)
 	for _, name := range []string{c.unique + "-a", c.unique + "-b"} {

@@ -45,7 +45,7 @@ type victim interface {
 	loseRecords() (undo func())
 }
 
-// A disaster has an object with restoreOnCreate, and a repository that outlives its namespace.
+// A disaster has an object with backups, and a repository that outlives its namespace.
 type disaster struct {
 	*scene
 	victim
@@ -79,7 +79,12 @@ func newDisaster(s *scene, of kind, target, port string) *disaster {
 }
 
 func restoringBackup() map[string]any {
-	return values.Values(yearlyBackup()).With("restoreOnCreate", true).With("keep.last", 1)
+	return values.Values(yearlyBackup()).With("keep.last", 1)
+}
+
+// manualBackup is restored only when a user asks for it.
+func manualBackup() map[string]any {
+	return values.Values(yearlyBackup()).With("restoreOnCreate", false)
 }
 
 func (d *disaster) startRepository() { d.stopRepository = d.startStoreAt("repository", d.repository) }

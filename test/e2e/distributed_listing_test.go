@@ -27,7 +27,7 @@ func TestDistributedServersReorder(t *testing.T) {
 	endpoint, refused := in.refuseChecksums()
 	in.createBackupSecret()
 	in.apply(file.With("spec.distributed.objectStorage.s3.endpoint", endpoint).With("spec.backup", map[string]any{
-		"schedule": "0 3 1 1 *", "restoreOnCreate": true, "repositorySecret": map[string]any{"name": "demo-backup"},
+		"schedule": "0 3 1 1 *", "repositorySecret": map[string]any{"name": "demo-backup"},
 	}))
 	in.waitSettled(8 * time.Minute)
 	in.wantCalmStart()

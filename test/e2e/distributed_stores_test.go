@@ -31,7 +31,7 @@ func TestDistributedStores(t *testing.T) {
 	in, file := newSmallInstallation(t)
 	in.createBackupSecret()
 	file = file.With("spec.distributed.postgres.sslMode", "verify-full").With("spec.backup", map[string]any{
-		"schedule": "0 3 1 1 *", "restoreOnCreate": true, "repositorySecret": map[string]any{"name": "demo-backup"},
+		"schedule": "0 3 1 1 *", "repositorySecret": map[string]any{"name": "demo-backup"},
 	})
 	in.secret("authority", map[string]any{"ca.crt": in.demandPostgresTLS()})
 	in.execute("sysdb", "CREATE SCHEMA metric_helpers")
@@ -119,7 +119,7 @@ func (in *installation) loseBucket(collection string, records int) {
 	in.must(in.add(in.admin(), collection, ""))
 	in.waitIndexed(collection)
 	in.changeBucket(`mv "$0" "$0-latest"; mv "$0-older" "$0"`)
-	in.says(in.waitUnready("BucketOutdated"), collection, "restoreOnCreate")
+	in.says(in.waitUnready("BucketOutdated"), collection, "restores its latest backup")
 	in.says(in.chromaCommand(unhealthy, "check", "demo", "--write=false"), "BucketOutdated")
 	in.changeBucket(`cp -a "$0-latest/." "$0"`)
 	in.waitCondition("demo", "ServerReady", "True", "ComponentsReady")

@@ -103,7 +103,7 @@ func (st story) firstSync() {
 	}
 	st.git.replace("chroma.yaml", "  resources:\n", "  resources:\n    requests: {cpu: 20m, memory: 64Mi}\n")
 	st.git.replace("chroma.yaml", "    size: 1Gi\n", "    size: 1Gi\n    storageClass: "+st.namespace+`
-  backup: {schedule: "0 3 * * *", repositorySecret: {name: demo-backup}, restoreOnCreate: true, keep: {daily: 7}}
+  backup: {schedule: "0 3 * * *", repositorySecret: {name: demo-backup}, keep: {daily: 7}}
 `)
 	st.says(st.shown(fine, "lint", st.git.folder), "No problems found")
 	st.kubectl("delete", "secret", "demo-backup")

@@ -70,7 +70,7 @@ func TestGoBackAndReturn(t *testing.T) {
 // TestFolderNamedAfterPVC has two volumes with one folder, as minikube gives them to two PVCs with one name.
 func TestFolderNamedAfterPVC(t *testing.T) {
 	overlap(t)
-	c := newSingleNodeVictim(t, "7069", 0, map[string]any{"backup": yearlyBackup()})
+	c := newSingleNodeVictim(t, "7069", 0, map[string]any{"backup": manualBackup()})
 	folder := filepath.Join(c.namespace, "demo-1")
 	c.makeHostPath(c.unique+"-a", c.namespace, folder)
 	admit(c.disaster)

@@ -154,7 +154,6 @@ func TestDataIntact(t *testing.T) {
 	skip.Below(t, level.All)
 	for name, tc := range map[string]struct {
 		volume  faults.Volume
-		emptied bool
 		keepLog bool
 		want    string
 	}{
@@ -163,7 +162,6 @@ func TestDataIntact(t *testing.T) {
 		"Damaged":       {volume: faults.Volume{Damaged: true}, want: "False IndexDamaged"},
 		"NotBuilt":      {volume: faults.Volume{Damaged: true, Memory: 32 * gibibyte}, keepLog: true, want: "False IndexNotBuilt"},
 		"LogIncomplete": {want: "False LogIncomplete"},
-		"Missing":       {emptied: true, keepLog: true, want: "False DataMissing"},
 		"NotChecked":    {volume: faults.Volume{Unreadable: true}, keepLog: true, want: "Unknown NotChecked"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -172,9 +170,6 @@ func TestDataIntact(t *testing.T) {
 			w.settle()
 			volume := w.Volume(w.pvc("demo").GetUID())
 			volume.Damaged, volume.Memory, volume.Unreadable = tc.volume.Damaged, tc.volume.Memory, tc.volume.Unreadable
-			if tc.emptied {
-				volume.Openings = nil
-			}
 			w.restart()
 			w.settle()
 			if got := w.condition("demo", finding.DataIntact); got != tc.want {

@@ -196,7 +196,6 @@ func TestRestoreGrowsSmallVolume(t *testing.T) {
 			t.Parallel()
 			r := newRun(t, 7, realFunction)
 			r.switchBackup(nil)
-			r.spec.Spec.Backup.RestoreOnCreate = true
 			r.Repository = func([]string) (int32, string) {
 				disk, _ := r.sizes()
 				if disk >= 30*gibibyte {

@@ -745,7 +745,25 @@ func mutants() map[string]mutant {
 					r.await("the restore", 500, r.isRestored)
 				}
 			},
-			observe: func(w *seen) { w.chroma.Spec.Backup = nil },
+			answer: func(_ *seen, a *reconcile.Result) {
+				for _, object := range a.Resources {
+					if manifest, ok := object.Manifest.(map[string]any); ok && object.Role == chroma.RolePod {
+						unstructured.RemoveNestedField(manifest, "metadata", "annotations", chroma.AnnotationNeedsData)
+					}
+				}
+			},
+		},
+		"StartEmptyByDefault": {
+			reason: "The next backup of the empty server becomes the latest one.", breaks: ruleBackupFirst, agent: true,
+			story: func(r *run) {
+				r.create(image159)
+				r.applySameManifest(&choice{rand.New(rand.NewPCG(1, 1))})
+			},
+			observe: func(w *seen) {
+				if backup := w.chroma.Spec.Backup; backup != nil && backup.RestoreIfNew == nil {
+					backup.RestoreIfNew = new(false)
+				}
+			},
 		},
 		"ReadyDuringRestore": {
 			reason: "Clients and GitOps take an empty server for the restored one.", breaks: ruleRestoreHolds, agent: true,

@@ -14,6 +14,8 @@ import (
 const (
 	replacedVolume = "volume replaced from a backup"
 	emptiedVolume  = "volume emptied, and restored"
+	acceptedLoss   = "volume without backups emptied, and the loss accepted"
+	sameManifest   = "Chroma and PVC deleted, and the same manifest applied"
 )
 
 // saveData makes a backup, and lets the agent work, which a restore needs.
@@ -95,7 +97,7 @@ func (r *run) settleWithBackups(c *choice) bool {
 	if r.spec.Spec.Backup == nil {
 		r.switchBackup(c)
 	}
-	r.spec.Spec.Backup.RestoreOnCreate = c.coin()
+	r.spec.Spec.Backup.RestoreIfNew = new(c.coin())
 	r.applySpec()
 	r.Advance(3 * time.Minute)
 	return r.isSettled() && isAsWanted(r.Get(kindPod, namespace, "demo-1"), &r.spec.Spec, r.spec.Spec.Image)
@@ -115,7 +117,7 @@ func (r *run) replaceVolume(c *choice) bool {
 
 func (r *run) recoverEmptiedVolume(c *choice) bool {
 	defer func() { // The next Chroma of the sequence begins without the backup.
-		r.spec.Spec.Backup.RestoreOnCreate = false
+		r.spec.Spec.Backup.RestoreIfNew = new(false)
 		r.applySpec()
 	}()
 	if !r.settleWithBackups(c) {
@@ -123,9 +125,57 @@ func (r *run) recoverEmptiedVolume(c *choice) bool {
 	}
 	r.saveData()
 	r.emptyVolume()
-	if !r.spec.Spec.Backup.RestoreOnCreate {
+	if !*r.spec.Spec.Backup.RestoreIfNew {
 		r.await("the data is missing", 500, func() bool { return r.because(finding.ServerReady) == finding.DataMissing })
 		r.giveUpVolume()
 	}
 	return r.killDuringRestore(c)
+}
+
+// acceptLoss does what volume accept --new does on an emptied volume.
+func (r *run) acceptLoss() bool {
+	h := r.oracle.historyOf(r.pvc("demo").UID)
+	h.emptied, h.fromBackup, h.facts = false, false, nil // The volume begins a new history.
+	return r.request(`"cancel":true`)
+}
+
+// loseDataWithoutBackups is rule 12 for a Chroma without spec.backup.
+func (r *run) loseDataWithoutBackups(c *choice) bool {
+	if !r.settleWithBackups(c) {
+		return true
+	}
+	r.spec.Spec.Backup = nil
+	r.applySpec()
+	if r.Advance(3 * time.Minute); !r.isSettled() {
+		return true
+	}
+	r.emptyVolume()
+	r.await("the data is missing", 500, func() bool { return r.because(finding.ServerReady) == finding.DataMissing })
+	r.acceptLoss()
+	return true
+}
+
+// applySameManifest is rule 12 for the default of restoreOnCreate. The first new Chroma can be deleted during its restore.
+func (r *run) applySameManifest(c *choice) bool {
+	defer func() { // The next Chroma of the sequence begins without the backup.
+		r.spec.Spec.Backup.RestoreIfNew = new(false)
+		r.applySpec()
+	}()
+	if !r.settleWithBackups(c) {
+		return true
+	}
+	r.saveData()
+	r.spec.Spec.Backup.RestoreIfNew, r.spec.Spec.Storage.Source = nil, nil
+	if !r.deleteXR(c) || !r.deletePVC(c) || !r.await("the Chroma and its PVC are gone", 200, func() bool { return !r.exists() && r.pvc("demo") == nil }) {
+		return true
+	}
+	if r.createXR(c); c.coin() {
+		r.within(c.between(1, 60), r.isRestored)
+		r.startOver(c)
+	}
+	opened := func() bool { return r.pvc("demo") != nil && len(r.Volume(r.pvc("demo").UID).Running()) > 0 }
+	if r.await("the server runs", 1000, opened) && !r.Volume(r.pvc("demo").UID).Restored {
+		r.oracle.violatef(ruleBackupFirst, "the new Chroma lacks its latest backup")
+	}
+	return true
 }

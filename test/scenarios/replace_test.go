@@ -26,7 +26,9 @@ import (
 func withSavedData(restoreOnCreate bool) func(*run) {
 	return func(r *run) {
 		r.switchBackup(nil)
-		r.spec.Spec.Backup.RestoreOnCreate = restoreOnCreate
+		if !restoreOnCreate {
+			r.spec.Spec.Backup.RestoreIfNew = new(false)
+		}
 		r.create(image159)
 		r.saveData()
 	}
@@ -182,12 +184,12 @@ func TestEmptiedVolumeWaitsForUser(t *testing.T) {
 			r.deletePod(nil)
 		}, "Filling RestoreNeedsAgent DataMissing"},
 		"Restore":         {func(r *run) { r.request(latestBackup) }, "Succeeded BackedUp PodReady Intact"},
-		"RestoreOnCreate": {func(r *run) { r.spec.Spec.Backup.RestoreOnCreate = true; r.applySpec() }, "Succeeded PodReady Intact"},
+		"RestoreOnCreate": {func(r *run) { r.spec.Spec.Backup.RestoreIfNew = new(true); r.applySpec() }, "Succeeded PodReady Intact"},
+		"FieldIsRemoved":  {func(r *run) { r.spec.Spec.Backup.RestoreIfNew = nil; r.applySpec() }, waits}, // So it is after an upgrade.
 		"NoMoreBackups":   {func(r *run) { r.spec.Spec.Backup = nil; r.applySpec(); r.deletePod(nil) }, waits},
 		"DataReturns":     {func(r *run) { r.Volume(r.pvc("demo").UID).Filled = true }, "KeptData PodReady Intact"},
 		"Cancel": {func(r *run) {
-			r.oracle.historyOf(r.pvc("demo").UID).emptied = false
-			r.request(`"cancel":true`)
+			r.acceptLoss()
 			r.wantRestore("Cancelled PodReady Intact")
 			r.emptyVolume()
 		}, waits},
@@ -222,13 +224,20 @@ func TestEmptiedVolumeWaitsAfterFailedUpgrade(t *testing.T) {
 	r.wantRestore("Filling DataMissing DataMissing") //nolint:dupword // Two conditions have this reason.
 }
 
-func TestEmptiedVolumeWithoutBackupsStartsEmpty(t *testing.T) {
+func TestEmptiedVolumeWithoutBackupsWaitsForUser(t *testing.T) {
 	skip.Below(t, level.Merge)
-	w := ready(t, image159)
-	w.EmptyVolume(w.pvc("demo").UID)
-	w.losePod()
-	w.want("demo", finding.ServerReady, metav1.ConditionTrue, finding.PodReady)
-	w.want("demo", finding.DataIntact, metav1.ConditionFalse, finding.DataMissing)
+	r := newRun(t, 7, realFunction)
+	r.create(image159)
+	r.deletePod(nil)
+	r.wantRestore("PodReady Intact")
+	for range 2 { // An acceptance counts for one loss.
+		r.emptyVolume()
+		r.wantRestore("Filling DataMissing DataMissing") //nolint:dupword // Two conditions have this reason.
+		r.says(finding.ServerReady, "kubectl chroma volume accept demo -n "+namespace+" --new")
+		r.did(r.acceptLoss())
+		r.wantRestore("Cancelled PodReady Intact")
+	}
+	r.check(t)
 }
 
 // TestCrashAfterEachWrite kills Crossplane in the same stories.

@@ -56,7 +56,7 @@ func (r *run) revertVolume(c *choice) bool {
 	if !r.settleWithBackups(c) {
 		return true
 	}
-	r.spec.Spec.Backup.RestoreOnCreate = false // The next Chroma of the sequence begins without the backup.
+	r.spec.Spec.Backup.RestoreIfNew = new(false) // The next Chroma of the sequence begins without the backup.
 	r.applySpec()
 	name := fmt.Sprint("volume", r.Now().UnixNano())
 	if !r.restartOn(func(v *faults.Volume) { v.Receipt = receipt.Receipt{Volume: name} }) {

@@ -250,6 +250,7 @@ func TestIdentityEndsWithRestore(t *testing.T) {
 			w.apply(chromaOf("copy", image159, func(c *chroma.Chroma) {
 				restored(c)
 				withBackup(c)
+				c.Spec.Backup.RestoreIfNew = new(false) // Otherwise one more Pod looks for the Chroma's own backups.
 				ofTeam("search")(c)
 				c.Spec.ServiceAccountName = "chroma"
 				tc.change(&c.Spec)

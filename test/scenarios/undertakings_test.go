@@ -40,6 +40,8 @@ func undertakings() []action {
 		{refilledVolume, (*run).refillVolume},
 		{replacedVolume, (*run).replaceVolume},
 		{emptiedVolume, (*run).recoverEmptiedVolume},
+		{acceptedLoss, (*run).loseDataWithoutBackups},
+		{sameManifest, (*run).applySameManifest},
 		{revertedVolume, (*run).revertVolume},
 		{"access control switched", (*run).controlAccess},
 		{"gateway switched", (*run).switchGateway},

@@ -37,11 +37,16 @@ type Backup struct {
 	// limits 1 and 1Gi.
 	// +optional
 	Resources *Resources `json:"resources,omitempty"`
-	// RestoreOnCreate lets a new object without data restore the latest backup with its namespace and name. It starts empty only if the
-	// repository has none, and waits while that is unknown. It changes no existing data. spec.storage.source comes first,
+	// A new object without data restores the latest backup with its namespace and name, unless this field is false. It starts empty only
+	// if the repository has none, and waits while that is unknown. It changes no existing data. spec.storage.source comes first,
 	// unless that backup descends from it. A single node also restores that backup if its volume is emptied.
+	// Empty: true for an object that is created with spec.backup, and false for one that gets spec.backup later.
 	// +optional
-	RestoreOnCreate bool `json:"restoreOnCreate,omitempty"`
+	RestoreIfNew *bool `json:"restoreOnCreate,omitempty"`
+	// RestoreOnCreate is neither sent nor read, because true is the default.
+	//
+	// Deprecated: Use RestoreIfNew, which can also say false.
+	RestoreOnCreate bool `json:"-"`
 	// Continuous also saves new writes every few seconds. It is only for a single-node Chroma, which restarts once.
 	// +optional
 	Continuous *ContinuousBackup `json:"continuous,omitempty"`

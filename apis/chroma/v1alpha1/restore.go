@@ -26,6 +26,12 @@ const (
 	RoleRestorePod     = "restore-pod-"
 )
 
+// RoleRestoreMark is the ConfigMap that tells the next object with the same name about an unfinished restore.
+const RoleRestoreMark = "restore-mark"
+
+// RestoreMarkName is the name of that ConfigMap.
+func RestoreMarkName(name string) string { return CronJobName(name, "-unfinished-restore") }
+
 // RoleReplacementBackup is the Job that makes the data of a replaced volume the latest backup.
 const RoleReplacementBackup = "replacement-backup"
 
@@ -100,8 +106,8 @@ func (r RestoreRequest) Repairs() bool { return r.Existing != RefuseExisting || 
 
 // RestoreStatus is the state of the last restore.
 type RestoreStatus struct {
-	// ID of the request, source for spec.storage.source, on-create for spec.backup.restoreOnCreate, or emptied for a
-	// volume that has lost its data.
+	// ID of the request, source for spec.storage.source, on-create for spec.backup.restoreOnCreate, emptied for a
+	// volume that has lost its data, or interrupted for a restore that a deleted object has left unfinished.
 	ID string `json:"id"`
 	// Request is the value of the annotation restore, if it has started the restore.
 	// +optional
@@ -138,6 +144,9 @@ type RestoreStatus struct {
 	// EmptiedPVC is the UID of a PVC whose volume has lost its data, until a server is ready again.
 	// +optional
 	EmptiedPVC string `json:"emptiedPVC,omitempty"`
+	// OnCreate says that the object began with spec.backup.restoreOnCreate, which then counts as true while the spec omits it.
+	// +optional
+	OnCreate bool `json:"onCreate,omitempty"`
 	// Replacement is set if the restore replaces the data of a single node. It is Restoring, then BackingUp, and in the
 	// end BackedUp or NotBackedUp.
 	// +optional
@@ -158,9 +167,10 @@ const (
 
 // IDs of the restores that have no request.
 const (
-	RestoreFromSource = "source"
-	RestoreOnCreate   = "on-create"
-	RestoreEmptied    = "emptied"
+	RestoreFromSource  = "source"
+	RestoreOnCreate    = "on-create"
+	RestoreEmptied     = "emptied"
+	RestoreInterrupted = "interrupted"
 )
 
 // A RestorePhase says how far a restore is.

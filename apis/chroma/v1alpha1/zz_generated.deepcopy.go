@@ -68,6 +68,11 @@ func (in *Backup) DeepCopyInto(out *Backup) {
 		*out = new(Resources)
 		(*in).DeepCopyInto(*out)
 	}
+	if in.RestoreIfNew != nil {
+		in, out := &in.RestoreIfNew, &out.RestoreIfNew
+		*out = new(bool)
+		**out = **in
+	}
 	if in.Continuous != nil {
 		in, out := &in.Continuous, &out.Continuous
 		*out = new(ContinuousBackup)

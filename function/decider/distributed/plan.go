@@ -70,7 +70,7 @@ func newSystem(w world) (system, error) {
 	}
 	in := s.input()
 	var doorErr, backupsErr, restoreErr error
-	s.restore, restoreErr = observeRestore(w)
+	s.restore, restoreErr = observeRestore(w, s.data)
 	s.door, doorErr = observeFrontDoor(w, protocol.State{Input: in})
 	s.door.gateway.Backlog = s.door.backlog(s.plan)
 	s.backups, backupsErr = observeBackups(w, protocol.State{Input: in})

@@ -7,8 +7,8 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
-// The agent keeps a Chroma with backups from serving a volume that has lost its data, because the next backup of that
-// volume would become the latest one. Package restore decides what follows.
+// The agent keeps a Chroma from serving a volume that has lost its data. Clients would get empty answers, and the next
+// backup of that volume would become the latest one. Package restore decides what follows.
 
 // isStoppedByLoss says whether the server must not run, because its volume was emptied. The Pod can be nil.
 func (p *serverPod) isStoppedByLoss() bool {

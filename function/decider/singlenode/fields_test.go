@@ -99,6 +99,9 @@ func eachField(of reflect.Type, indexes []int, path string, visit func(path stri
 	}
 	for i := range of.NumField() {
 		name, _, _ := strings.Cut(of.Field(i).Tag.Get("json"), ",")
+		if name == "-" { // The API has no such field.
+			continue
+		}
 		eachField(of.Field(i).Type, append(slices.Clip(indexes), i), strings.TrimSuffix(path+"."+name, "."), visit)
 	}
 }

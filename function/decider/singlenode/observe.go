@@ -165,7 +165,7 @@ func (w *world) readRestore(request reconcile.Request) (err error) {
 	w.restore = restore.Restore{
 		Object: w.chroma.ObjectMeta, Backup: w.chroma.Spec.Backup, ServerSelector: workload.ServerSelector(request.Name),
 		Agent: w.settings.Agent, Security: w.settings.Security, Remembered: w.memory.restore, Now: request.Now,
-		Hibernated: w.chroma.Spec.Hibernate,
+		Hibernated: w.chroma.Spec.Hibernate, Unserved: !w.memory.wasReady(), Answers: w.answers,
 	}
 	if storage := w.chroma.Spec.Storage; storage != nil && storage.Source != nil {
 		w.restore.Source = &storage.Source.Backup

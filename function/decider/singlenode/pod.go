@@ -328,11 +328,9 @@ func (a assessment) newPod(plan podPlan) *applycorev1.PodApplyConfiguration {
 		pod = objects.WithReport(pod, *plan.agent.report)
 	}
 	if a.filling.pending() {
-		pod = objects.WithRestore(pod, *a.filling.work, a.Owner.UID)
+		pod = objects.WithRestore(pod, *a.filling.work)
 	}
-	if a.chroma.Spec.Backup != nil || a.restoreNeedsAgent() {
-		pod = objects.WithNeedsData(pod, a.needsData())
-	}
+	pod = objects.WithNeedsData(pod, a.needsData())
 	if identity := a.filling.identity; identity.ServiceAccount != "" {
 		pod = objects.WithIdentity(pod, identity)
 	}

@@ -28,6 +28,7 @@ func (w world) questions() map[string]reconcile.Requirement {
 	maps.Copy(questions, w.gateway.Questions(w.State))
 	maps.Copy(questions, w.clients.Questions(w.State))
 	maps.Copy(questions, w.backups.Questions(w.State))
+	maps.Copy(questions, w.restore.MarkQuestions(w.State))
 	maps.Copy(questions, w.continuous.Questions(w.State))
 	maps.Copy(questions, w.serverForOutdated().Questions())
 	return questions

@@ -154,10 +154,7 @@ func (w world) dataFinding(volume *chroma.VolumeStatus, without chroma.Retry) fi
 		return finding.OfEmptiedVolume(w.chroma.GetName())
 	case volume.Emptied,
 		prepared != nil && prepared.HadNoData() && w.pod.GetAnnotations()[chroma.AnnotationHasData] != "":
-		if w.chroma.Spec.Backup == nil {
-			return finding.New(finding.DataMissing, nil).In(finding.EmptyWithoutBackups)
-		}
-		return finding.New(finding.DataMissing, nil).In(finding.EmptyWithBackups)
+		return finding.New(finding.DataMissing, nil).In(finding.ServesEmpty)
 	}
 	if volume.State == chroma.VolumeDatabaseDamaged {
 		return w.reportFinding(*volume)

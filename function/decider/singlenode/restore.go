@@ -47,14 +47,11 @@ func (w world) withRestore() world {
 		seen.Ready = w.pod.isReady() && w.pod.GetDeletionTimestamp() == nil && !seen.Emptied
 	}
 	subject := restore.Subject{
-		Volume: seen, Backup: w.backups.Replacement(w.State, w.memory.restore.Status, w.memory.backups.Complete),
+		Origin: w.origin(hasData, seen), Volume: seen,
+		Backup: w.backups.Replacement(w.State, w.memory.restore.Status, w.memory.backups.Complete),
 	}
-	switch hasSource := w.restore.Source != nil; {
-	case hasSource && w.memory.conditions[finding.DataRestored].Status == metav1.ConditionFalse:
-		subject.Origin = restore.Created // A definition without status.restore keeps only the condition.
-	case w.memory.wasReady(), hasData && !seen.Inherited, !hasSource && w.pod != nil && w.pod.runs():
-	default:
-		subject.Origin = restore.Created
+	if v.State == pvc.Usable {
+		subject.Stores = restore.OnVolumes(w.pvc)
 	}
 	w.restore = w.restore.Begin(subject)
 	w.filling.allowsEmpty = w.restore.AllowsEmpty(seen)
@@ -72,6 +69,23 @@ func (w world) withRestore() world {
 	}
 	w.filling.identity = identityFor(*w.filling.work, w.chroma.Spec)
 	return w
+}
+
+// origin also knows a Chroma that has lost its status, by its Pod and its PVC.
+func (w world) origin(hasData bool, seen restore.Volume) restore.Origin {
+	hasSource, composesPod := w.restore.Source != nil, w.Observed[chroma.RolePod] != nil
+	switch runs := !hasSource && w.pod != nil && w.pod.runs(); {
+	case hasSource && w.memory.conditions[finding.DataRestored].Status == metav1.ConditionFalse:
+		// A definition without status.restore keeps only the condition.
+	case w.memory.wasReady(), hasData && !seen.Inherited, runs && composesPod:
+		return restore.Established
+	case runs:
+		return restore.Adopted
+	}
+	if composesPod && seen.PodID != chroma.RestoreOnCreate || hasData && w.Observed[chroma.RoleLedger] != nil {
+		return restore.Starting
+	}
+	return restore.Created
 }
 
 // unlessVolumeGrows returns the failure of a restore whose backup does not fit. While the volume grows, that is a wait.

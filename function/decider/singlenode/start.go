@@ -103,6 +103,9 @@ func (a assessment) create(plan podPlan) podPlan {
 			Reason: finding.RestoreNeedsAgent,
 			Detail: plan.withoutAgent.Message,
 		}, ttlWaiting
+		if a.filling.pending() && a.filling.work.OnCreate {
+			plan.server = plan.server.In(finding.SeeksBackup)
+		}
 		return plan
 	case without && a.versions.AsksAgent:
 		plan.blocked = a.versions.Judge(plan.next.Image, a.versions.Record.Record).Finding

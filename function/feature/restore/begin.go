@@ -5,6 +5,8 @@ import (
 	"reflect"
 	"strings"
 
+	"k8s.io/utils/ptr"
+
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/feature/backup"
 )
@@ -13,8 +15,12 @@ import (
 type Origin int
 
 const (
-	// Established objects have served clients, or the function does not know yet.
-	Established Origin = iota
+	// Unknown says that the function does not know yet.
+	Unknown Origin = iota
+	// Established objects have served clients.
+	Established
+	// Starting objects have had a Pod for their server, which may never have run.
+	Starting
 	// Created objects have never had a server. They can still have data, which only the agent sees.
 	Created
 	// Adopted objects take over a running server.
@@ -30,17 +36,33 @@ type Subject struct {
 	Volume Volume
 	// Backup is the state of the backup that ends a replacement.
 	Backup chroma.ReplacementState
+	Stores Stores
 }
 
 // Begin starts or ends the restore that the spec or a request asks for, and follows the filling of a volume.
 func (r Restore) Begin(subject Subject) Restore {
 	v := subject.Volume
-	r = r.followBackup(subject.Backup).followSource(v).followSpec(subject).followEmptied(v)
+	r.stores, r.mark = subject.Stores, r.markOn(subject.Stores)
+	r = r.followMark().followBackup(subject.Backup).followSource(v).followSpec(subject).followEmptied(v)
 	// The result of a volume comes first: it decides where a request continues.
-	return r.fill(v).endEmptied(v).accept(subject)
+	r = r.fill(v).endEmptied(v).accept(subject)
+	r.origin, r.wantedMark = subject.Origin, r.nextMark(v)
+	return r
 }
 
-func (r Restore) restoresOnCreate() bool { return r.Backup != nil && r.Backup.RestoreOnCreate }
+// restoresOnCreate applies the default of that field only to an object that began with it. So neither an upgrade nor
+// a later spec.backup lets an object restore by itself.
+func (r Restore) restoresOnCreate() bool {
+	return r.Backup != nil && ptr.Deref(r.Backup.RestoreIfNew, beganOnCreate(r.status))
+}
+
+// beganOnCreate also reads the ID, because the API server drops the field onCreate until the definition is upgraded too.
+func beganOnCreate(s chroma.RestoreStatus) bool { return s.OnCreate || s.ID == chroma.RestoreOnCreate }
+
+// isNew says whether this is the first decision about an object. Each earlier one has left an ID for the next request.
+func (r Restore) isNew(origin Origin) bool {
+	return r.beginsAgain() || r.Remembered.NextID == "" && (origin == Created || origin == Adopted)
+}
 
 // HoldsDeployment says whether a new Vald must wait. Nothing can keep its clients out later.
 func (r Restore) HoldsDeployment() bool {
@@ -49,15 +71,19 @@ func (r Restore) HoldsDeployment() bool {
 }
 
 func (r Restore) followSpec(subject Subject) Restore {
-	onCreate := r.restoresOnCreate()
-	if r.status.ID == chroma.RestoreOnCreate && r.status.Runs() && !onCreate {
+	isOfOwnBackup := r.status.ID == chroma.RestoreOnCreate || r.status.ID == chroma.RestoreInterrupted
+	if isOfOwnBackup && r.status.Runs() && !r.restoresOnCreate() {
 		return r.withoutField()
 	}
-	if r.status.ID != "" || subject.Origin == Established || r.Source == nil && !onCreate {
+	if r.beginsAgain() {
+		subject.Origin = Created
+	}
+	onCreate := r.Backup != nil && ptr.Deref(r.Backup.RestoreIfNew, r.isNew(subject.Origin))
+	if r.status.ID != "" || subject.Origin == Unknown || subject.Origin == Established || r.Source == nil && !onCreate {
 		return r
 	}
-	r.status = chroma.RestoreStatus{ID: chroma.RestoreOnCreate, Data: chroma.DataNew}
-	if r.beginsWithSource(subject.Volume) {
+	r.status = chroma.RestoreStatus{ID: chroma.RestoreOnCreate, Data: chroma.DataNew, OnCreate: onCreate}
+	if r.Source != nil && (!onCreate || r.beginsWithSource(subject.Volume)) {
 		r.status.ID = chroma.RestoreFromSource
 	}
 	switch {
@@ -71,16 +97,16 @@ func (r Restore) followSpec(subject Subject) Restore {
 	return r.enter(chroma.RestoreChecking, "")
 }
 
-// withoutField ends the search for a backup when restoreOnCreate is removed. What is being written must be finished.
+// withoutField ends the search for a backup when restoreOnCreate is turned off. What is being written must be finished.
 func (r Restore) withoutField() Restore {
-	switch s := r.status; {
-	case s.Phase == chroma.RestoreWriting && r.Backup == nil:
+	switch hasWritten := !r.isUnwritten(); {
+	case hasWritten && r.Backup == nil:
 		return r.enter(chroma.RestoreFailed, "The field spec.backup was removed.")
-	case s.Phase == chroma.RestoreWriting, s.AwaitsServer(), r.defersSource():
+	case hasWritten, r.status.AwaitsServer(), r.defersSource():
 		return r
 	}
 	r.status.Pod = ""
-	return r.release(chroma.RestoreCancelled, "The field spec.backup.restoreOnCreate was removed.")
+	return r.release(chroma.RestoreCancelled, "The spec no longer asks for it.")
 }
 
 // accept the request in the annotation, if it has the ID that the status offers.
@@ -124,6 +150,7 @@ func (r Restore) accept(subject Subject) Restore {
 func statusAfter(before chroma.RestoreStatus, request chroma.RestoreRequest, text string) chroma.RestoreStatus {
 	status := chroma.RestoreStatus{
 		ID: request.ID, Request: text, Data: cmp.Or(before.Data, chroma.DataInUse), EmptiedPVC: before.EmptiedPVC,
+		OnCreate: beganOnCreate(before),
 	}
 	if request.Replace || status.LacksData() && (before.Replacement != "" || before.EmptiedPVC != "") {
 		status.Replacement = chroma.ReplacementRestoring

@@ -229,6 +229,7 @@ func failureOf(pod corev1.Pod) (exit.Code, string) {
 // resources creates what the remembered status and the next one both ask for, and deletes all else.
 func (r Restore) resources(in feature.Input, target Target, mayStart bool) (resources []protocol.Resource) {
 	table, role := r.Table(), roleOf(r.status.Pod)
+	resources, mayStart = r.markResources(), mayStart && (r.status.Phase != chroma.RestoreWriting || r.isMarked())
 	if table.Wants(chroma.RoleRestoreService) {
 		resources = append(resources, protocol.Applied(chroma.RoleRestoreService, r.service()))
 		mayStart = mayStart && in.Observed[chroma.RoleRestoreService] != nil // The name can lead to another server.

@@ -18,7 +18,7 @@ func (r Restore) followEmptied(v Volume) Restore {
 		r.status.Replacement = chroma.ReplacementRestoring
 		r = r.enter(chroma.RestoreFilling, "")
 	default:
-		r.status = chroma.RestoreStatus{ID: chroma.RestoreEmptied}
+		r.status = chroma.RestoreStatus{ID: chroma.RestoreEmptied, OnCreate: beganOnCreate(r.status)}
 		r = r.enter(chroma.RestoreFilling, "")
 	}
 	r.status.EmptiedPVC, r.status.Data = string(v.UID), chroma.DataNew

@@ -67,7 +67,7 @@ func (r Restore) template(target Target) *applycorev1.PodTemplateSpecApplyConfig
 	// After the check, other data is what clients have written meanwhile.
 	command.OnlyMissing = request.Existing == chroma.KeepExisting || !command.Plan && !command.Overwrite
 	if command.Plan && s.ID == chroma.RestoreOnCreate {
-		command.Created = &r.Object.CreationTimestamp.Time
+		command.Created = new(r.created().Time)
 	}
 	if api := target.API; s.Phase != chroma.RestoreChoosing {
 		url := api.Chroma

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/utils/ptr"
@@ -15,6 +16,8 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/feature/backup"
 	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/internal/coverage"
+	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/quantity"
 )
 
@@ -73,7 +76,7 @@ func (r Restore) request() chroma.RestoreRequest {
 			Of: from.Of, Snapshot: from.Snapshot, RepositorySecret: from.RepositorySecret.Name,
 			ServiceAccountName: from.ServiceAccountName, PodMetadata: from.PodMetadata, Resources: from.Resources,
 		}
-	case r.status.ID == chroma.RestoreOnCreate, r.status.ID == chroma.RestoreEmptied:
+	case r.status.ID == chroma.RestoreOnCreate, r.status.ID == chroma.RestoreEmptied, r.status.ID == chroma.RestoreInterrupted:
 		name := r.Object.Name
 		if r.Kind == backup.Vald {
 			name = arguments.ValdBackupName(name)
@@ -87,4 +90,26 @@ func (r Restore) request() chroma.RestoreRequest {
 	}
 	request.Resources = cmp.Or(request.Resources, own.Resources)
 	return request
+}
+
+// restoreCommand returns the command for a request. On a single node it ends with a backup, so the next disaster has no doubt.
+func (r Restore) restoreCommand(from chroma.RestoreRequest) string {
+	of, target := strings.Replace(from.Of, arguments.ValdBackupName(""), "", 1), r.Object.Name
+	words := []string{"kubectl", "chroma", "restore", from.Snapshot, "--of", of}
+	if from.RepositorySecret != "" {
+		words = append(words, "--secret", from.RepositorySecret)
+	}
+	if from.At != nil {
+		words = append(words, "--at", coverage.Text(from.At.Time))
+	}
+	if from.ServiceAccountName != "" {
+		words = append(words, "--service-account", string(from.ServiceAccountName))
+	}
+	if r.Kind == backup.Vald {
+		target = "vor/" + target
+	}
+	if words = append(words, "--into", target); r.Kind == backup.SingleNode {
+		words = append(words, "--replace")
+	}
+	return finding.Fix{Command: append(words, "-n", r.Object.Namespace)}.Line()
 }

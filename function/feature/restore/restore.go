@@ -70,22 +70,33 @@ type Restore struct {
 	Security       settings.Security
 	Remembered     Memory
 	Now            time.Time
+	// Unserved says that the object has had no server yet, so its data can be that of a deleted object.
+	Unserved bool
+	// Answers are those of Crossplane.
+	Answers map[string]reconcile.Found
 
 	// status and nextID follow the steps of this reconciliation. Without an ID, there never was a restore.
 	status chroma.RestoreStatus
 	nextID string
 	// pods by role.
 	pods map[string]corev1.Pod
+	// composedMark is the ConfigMap with the mark, if this object has it.
+	composedMark *unstructured.Unstructured
+
+	// Begin sets the rest. mark is the one that the stores have, and wantedMark the one that they need. Both can be nil.
+	origin           Origin
+	stores           Stores
+	mark, wantedMark *mark
 }
 
 // Composes says whether a role is one of a restore.
 func Composes(role string) bool {
-	return role == chroma.RoleRestoreService || strings.HasPrefix(role, chroma.RoleRestorePod)
+	return role == chroma.RoleRestoreService || role == chroma.RoleRestoreMark || strings.HasPrefix(role, chroma.RoleRestorePod)
 }
 
 // Observe returns the restore with the objects that exist.
 func (r Restore) Observe(observed map[string]*unstructured.Unstructured) (_ Restore, err error) {
-	r.pods = map[string]corev1.Pod{}
+	r.pods, r.composedMark = map[string]corev1.Pod{}, observed[chroma.RoleRestoreMark]
 	for role, object := range observed {
 		if strings.HasPrefix(role, chroma.RoleRestorePod) {
 			var pod corev1.Pod
@@ -142,19 +153,22 @@ func (r Restore) statusCopy() string {
 
 // Memory returns what the status must keep after the steps so far.
 func (r Restore) Memory() Memory {
-	if r.status.ID == "" {
-		return Memory{NextID: r.nextID}
+	switch {
+	case r.status.ID != "":
+		return Memory{Status: &r.status, NextID: r.nextID, Hibernated: r.Hibernated}
+	case r.Backup != nil && r.origin == Unknown: // With its first ID, the object would no longer be new.
+		return Memory{NextID: r.Remembered.NextID}
 	}
-	return Memory{Status: &r.status, NextID: r.nextID, Hibernated: r.Hibernated}
+	return Memory{NextID: r.nextID}
 }
 
 // Table declares the composed resources that the status asks for.
 func (r Restore) Table() feature.Table {
 	s := r.Remembered.Status
 	if !needsPod(s) {
-		return nil
+		return feature.Table{r.markRow()}
 	}
-	return feature.Table{{
+	return feature.Table{r.markRow(), {
 		Role: chroma.RoleRestoreService, APIVersion: "v1", Kind: "Service", Name: chroma.RestoreName(r.Object.Name),
 		Wanted: r.Kind != backup.Vald && s.Data == chroma.DataNew, Refusal: finding.RestoreBlocked,
 	}, {
@@ -183,9 +197,17 @@ func (r Restore) OwnLabels() map[string]map[string]string {
 	return labels
 }
 
+// MarkQuestions asks for the mark of a deleted object. Begin needs the answer.
+func (r Restore) MarkQuestions(state protocol.State) map[string]reconcile.Requirement {
+	row := r.markRow()
+	row.Wanted = r.Unserved && r.Object.Namespace != ""
+	return feature.Table{row}.NameQuestions(state, r.Object.Namespace)
+}
+
 // questions depend only on the status and the composed resources, so all calls of a reconciliation ask the same.
 func (r Restore) questions(state protocol.State) map[string]reconcile.Requirement {
 	questions := r.Table().NameQuestions(state, r.Object.Namespace)
+	maps.Copy(questions, r.MarkQuestions(state))
 	if s := r.Remembered.Status; needsPod(s) {
 		maps.Copy(questions, workload.AgentQuestions(r.Agent))
 		maps.Copy(questions, nodes.Questions(r.pods[roleOf(s.Pod)]))

@@ -34,9 +34,11 @@ type Volume struct {
 
 // A Fill is the work for the container restore in the server's Pod.
 type Fill struct {
-	// ID is that of the restore, and PodID the value of the Pod's annotation.
+	// ID is that under which the volume remembers the restore, and PodID the value of the Pod's annotation.
 	ID, PodID string
-	Source    chroma.BackupSource
+	// OnCreate lets the server start empty if the repository has no backup.
+	OnCreate bool
+	Source   chroma.BackupSource
 	// Origin is the fingerprint of a source from which the backup must descend. Empty: any backup may fill the volume.
 	Origin string
 	// Status is for the annotation restore-status. Empty: the spec would start the same restore again.
@@ -54,7 +56,7 @@ func (r Restore) Fill(v Volume) *Fill {
 		return nil
 	}
 	request := r.request()
-	fill := &Fill{ID: r.status.ID, PodID: r.status.ID, Result: r.status.Message, Source: chroma.BackupSource{
+	fill := &Fill{ID: r.fillID(), PodID: r.idOfFilling(), Result: r.status.Message, Source: chroma.BackupSource{
 		Of: request.Of, Snapshot: request.Snapshot, At: request.At,
 		RepositorySecret:   chroma.SecretReference{Name: request.RepositorySecret},
 		ServiceAccountName: request.ServiceAccountName, PodMetadata: request.PodMetadata,
@@ -66,19 +68,24 @@ func (r Restore) Fill(v Volume) *Fill {
 	if r.defersSource() {
 		fill.Origin = backup.OriginOf(*r.Source).String()
 	}
-	if r.status.ID == chroma.RestoreEmptied { // The volume can still have the agent's choice for an earlier loss.
-		fill.ID += "-" + shortHash(r.status.Time)
-		fill.PodID = fill.ID
-	}
+	fill.OnCreate = r.status.ID == chroma.RestoreOnCreate && fill.Origin == "" // With an origin, a missing backup leads to the source.
 	if r.status.Request != "" || r.status.ID == chroma.RestoreEmptied {
 		fill.Status = r.statusCopy()
 	}
 	return fill
 }
 
+// idOfFilling differs for each loss, because the volume can still have the agent's choice for an earlier one.
+func (r Restore) idOfFilling() string {
+	if r.status.ID == chroma.RestoreEmptied {
+		return r.status.ID + "-" + shortHash(r.status.Time)
+	}
+	return r.status.ID
+}
+
 // keepsVolume says whether the restore leaves the volume as it is, and ends when a server is ready on it.
 func (r Restore) keepsVolume(v Volume) bool {
-	return v.Inherited && !r.IsEmptied(v.UID) || r.awaitsUser()
+	return v.Inherited && r.mark == nil && !r.IsEmptied(v.UID) || r.awaitsUser()
 }
 
 // fill follows the container restore. Restored files count as verified when a server is ready on them.

@@ -2,8 +2,8 @@ package v1
 
 // Restore of an object in its Status.
 type Restore struct {
-	// The ID of the request, source for spec.storage.source, on-create for spec.backup.restoreOnCreate, or emptied for a
-	// volume that has lost its data.
+	// The ID of the request, source for spec.storage.source, on-create for spec.backup.restoreOnCreate, emptied for a
+	// volume that has lost its data, or interrupted for a restore that a deleted object has left unfinished.
 	ID string `json:"id"`
 	// Choosing, Filling, Checking or Writing, and in the end Succeeded, StartedEmpty, KeptData, Refused, Failed or
 	// Cancelled.

@@ -48,7 +48,7 @@ The Chroma requires a token, and has one client, app. The Secret NAME-client-app
 With --tokens, the server also accepts the tokens of token create, and starts when you have created the first one.
 A single node gets spec.exactSearch, which makes searches with a narrow filter faster.
 
---backup-secret sets spec.backup.restoreOnCreate, so the same manifest brings the data back after a disaster. It also
+With --backup-secret, the same manifest brings the data back after a disaster. The flag also
 sets spec.backup.continuous, which saves new writes every 10 seconds. And it sets spec.backup.keep, so that the repository
 does not grow for ever: the last 3 backups stay, and 7 daily, 4 weekly and 6 monthly ones.
 

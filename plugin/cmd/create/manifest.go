@@ -106,7 +106,7 @@ func (w wish) manifest(namespace string) *unstructured.Unstructured {
 	spec["access"] = access
 	if w.backupSecret != "" {
 		backup := fields{
-			"schedule": w.schedule, "repositorySecret": fields{"name": w.backupSecret}, "restoreOnCreate": true,
+			"schedule": w.schedule, "repositorySecret": fields{"name": w.backupSecret},
 			// Without last, the next backup of the day would delete the one from before an upgrade.
 			"keep": fields{"last": int64(3), "daily": int64(7), "weekly": int64(4), "monthly": int64(6)},
 		}

@@ -204,12 +204,13 @@ func TestBlockedRestore(t *testing.T) {
 	r.run(intoDemo, exit.Fine, "", "runs already", good.message)
 
 	r.write = broken
+	r.Advance(10 * time.Minute) // The first restore has opened Crossplane's circuit breaker, which would slow down the next one.
 	r.run(intoDemo+"--timeout 20s", exit.TimedOut, "chromas", "The restore goes on. To see the state")
 	r.run("restore bbbb --into demo", exit.Usage, "", "Stop the running restore")
 	r.run("restore bbbb --into demo --yes --timeout 5s", exit.TimedOut, "chromas")
 	r.run("restore --cancel --into demo", exit.Usage, "", "serves and backs up")
 	r.run("restore --cancel --into demo --yes", exit.Fine, "chromas")
-	r.run("status demo --watch --timeout 1m", exit.Fine, "", "records of its backup can be missing")
+	r.run("status demo --watch --timeout 1m", exit.Fine, "", "records can be missing")
 }
 
 func TestRestoreNoticesOtherRequest(t *testing.T) {
@@ -281,7 +282,7 @@ func TestBlockedRestoreIsHeadlineOfNewVald(t *testing.T) {
 	clusters, _ := json.Marshal(spec["infrastructure"])
 	engine, _ := json.Marshal(spec["vectorEngine"])
 	r.Create("user", fmt.Sprintf(`{apiVersion: vald.vdaas.org/v1, kind: %s, metadata: {namespace: new, name: demo}, `+
-		`spec: {backup: {schedule: "@daily", repositorySecret: {name: store}, restoreOnCreate: true}, `+
+		`spec: {backup: {schedule: "@daily", repositorySecret: {name: store}}, `+
 		`infrastructure: %s, vectorEngine: %s}}`, vor, clusters, engine))
 	r.Advance(time.Minute)
 	got := r.Command("status", "vor/demo", "-n", "new", "-o", "json")

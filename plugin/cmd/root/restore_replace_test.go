@@ -441,6 +441,17 @@ func TestReturnToEmptiedVolumeSavesNothing(t *testing.T) {
 	r.run("status demo", exit.Unhealthy, "", "DataMissing")
 }
 
+func TestAdviceAcceptsEmptiedVolume(t *testing.T) {
+	r := newReplacing(t, "volume-emptied-without-backups")
+	const advice = "volume accept demo -n default --new"
+	r.run("status demo", exit.Unhealthy, "", "DataMissing", "kubectl chroma "+advice)
+	r.do("volume accept demo --yes", exit.Refused, "has lost its data", "--new")
+	r.do(advice+" --yes", exit.Fine, "mount it instead")
+	r.Advance(2 * time.Minute)
+	r.run("status demo", exit.Fine, "")
+	r.do(advice+" --yes", exit.Refused, "it is not lost")
+}
+
 func TestReplaceClaimsNoDoubtfulLatest(t *testing.T) {
 	skip.Below(t, level.Merge)
 	r := newReplacing(t, "backup")

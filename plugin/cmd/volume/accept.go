@@ -2,6 +2,7 @@ package volume
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -31,6 +32,8 @@ Without --new, the Chroma uses the PVC that now has the name of the lost PVC, fo
 snapshot. With --new, the Chroma starts with an empty PVC, without the lost data. --new needs the name to be free: delete
 an existing PVC first.
 
+If the PVC still exists, but its volume has lost the data, --new lets the server start empty on that volume.
+
 With --volume, the Chroma returns to a PersistentVolume that restore --replace has retained. The command stops the
 server, and retains its volume too. It ends with a backup, so that the returned data is the latest. After an
 interruption, run the same command.`,
@@ -43,7 +46,7 @@ interruption, run the same command.`,
   # Undo restore --replace, which has printed the name of the volume
   kubectl chroma volume accept demo --volume pvc-1a2b3c4d`,
 	}, o.decide)
-	command.Flags().BoolVar(&o.empty, "new", false, "start with an empty PVC")
+	command.Flags().BoolVar(&o.empty, "new", false, "start without the lost data")
 	command.Flags().StringVar(&o.retained, "volume", "", "`name` of a retained PersistentVolume to return to")
 	command.Flags().DurationVar(&o.Timeout, "timeout", 0, "how long each step of --volume waits; 0 means no limit")
 	o.AddForceFlag(command.Flags())
@@ -69,6 +72,8 @@ func (o *acceptOptions) decide(ctx context.Context, v *live.View) (change.Action
 		return change.Action{}, fmt.Errorf("cannot tell whether PVC %s is lost, so nothing was changed: %w", pvc, v.PVCError)
 	case o.retained != "":
 		return o.decideReturn(ctx, v)
+	case v.PVC != nil && string(v.PVC.GetUID()) == lost && isEmptied(v):
+		return o.decideEmptied(v)
 	case v.PVC != nil && string(v.PVC.GetUID()) == lost:
 		return refuse("PVC %s holds the data of %s: it is not lost", pvc, name)
 	case v.PVC != nil && v.PVC.GetDeletionTimestamp() != nil:
@@ -94,4 +99,38 @@ func (o *acceptOptions) decide(ctx context.Context, v *live.View) (change.Action
 		action.Question = fmt.Sprintf("Use this PVC for %s?", name)
 	}
 	return o.WithEdit(action, change.AnnotationEdit(v.Object, map[string]any{chroma.AnnotationAcceptPVC: value})), nil
+}
+
+// isEmptied says whether the function holds the server back, because the volume has lost its data.
+func isEmptied(v *live.View) bool {
+	last := v.Restore()
+	return last.LacksData() && last.EmptiedPVC == v.Chroma.Status.PVCUID && last.Phase == chroma.RestoreFilling && !last.AwaitsServer()
+}
+
+// decideEmptied cancels the restore that the loss has begun. Such a request takes effect once, so it accepts no later loss.
+func (o *acceptOptions) decideEmptied(v *live.View) (change.Action, error) {
+	name, pvc := change.Name(v.Object), chroma.PVCName(v.Name())
+	if !o.empty {
+		return change.Action{}, exit.Errorf(exit.Refused, "the volume of PVC %s has lost its data. To start without the data: "+
+			"kubectl chroma volume accept %s --new", pvc, change.Arguments(v.Object))
+	}
+	action := change.Action{
+		Chroma:      v.Object,
+		Explanation: fmt.Sprintf("The volume of PVC %s has lost its data. If its disk is only not mounted, mount it instead.", pvc),
+		Question:    fmt.Sprintf("Start %s without the data?", name),
+	}
+	if v.Chroma.Spec.Backup != nil {
+		action.Explanation += " The backups of the empty server will become the latest ones."
+	}
+	request, err := cancellation(v)
+	return o.WithEdit(action, change.AnnotationEdit(v.Object, request)), err
+}
+
+// cancellation returns the annotation that ends the last restore.
+func cancellation(v *live.View) (map[string]any, error) {
+	text, err := json.Marshal(chroma.RestoreRequest{ID: v.NextRestoreID(), Cancel: true})
+	if err != nil {
+		return nil, fmt.Errorf("cannot encode the request: %w", err)
+	}
+	return map[string]any{chroma.AnnotationRestore: string(text)}, nil
 }

@@ -3,7 +3,6 @@ package volume
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -174,11 +173,11 @@ func (c *comeback) cancelRestore(ctx context.Context) error {
 	if hasEnded(c.view) {
 		return nil
 	}
-	text, err := json.Marshal(chroma.RestoreRequest{ID: c.view.NextRestoreID(), Cancel: true})
+	request, err := cancellation(c.view)
 	if err != nil {
-		return fmt.Errorf("cannot encode the request: %w", err)
+		return err
 	}
-	if err := c.Annotate(ctx, c.view.Object, map[string]any{chroma.AnnotationRestore: string(text)}); err != nil {
+	if err := c.Annotate(ctx, c.view.Object, request); err != nil {
 		return err
 	}
 	return c.await(ctx, "the end of the restore", func(v *live.View) (bool, error) { return hasEnded(v), nil })

@@ -107,7 +107,7 @@ func TestDistributedRestoreLimitsBacklog(t *testing.T) {
 		w.must(err)
 		got = max(got, told.Compactors.Backlog)
 	})
-	w.file = w.file.With("spec", w.parse(distributed.spec+"\nbackup: "+onCreate)).
+	w.file = w.file.With("spec", w.parse(distributed.spec+"\nbackup: "+scheduled)).
 		With("spec.distributed.profile", "Production")
 	w.send()
 	w.wait()

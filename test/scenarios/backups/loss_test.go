@@ -18,7 +18,7 @@ func TestRestoreEndsWarningOfLoss(t *testing.T) {
 	forEachSystem(t, func(t *testing.T, of system) {
 		t.Helper()
 		r := &repository{latest: "aaaa"}
-		w := createWith(t, of, "{schedule: '@daily', repositorySecret: {name: repository}, skipReadBack: true}", r)
+		w := createWith(t, of, "{schedule: '@daily', repositorySecret: {name: repository}, skipReadBack: true, restoreOnCreate: false}", r)
 		w.wait()
 		w.backUp(corev1.PodSucceeded, `{"snapshot":"cccc","time":"NOW","size":1,"method":"API",
 			"loss":{"snapshot":"aaaa","time":"2000-01-01T00:00:00Z","warnUntil":"2100-01-08T00:00:00Z"}}`)

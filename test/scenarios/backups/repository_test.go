@@ -2,6 +2,7 @@ package backups_test
 
 import (
 	"encoding/json"
+	"path"
 	"slices"
 	"strings"
 
@@ -31,9 +32,11 @@ type repository struct {
 
 	// lacksData says that the server has none or a part of its data. isNew says that it has never had clients.
 	lacksData, isNew bool
-	// chosen is the backup that the volume remembers.
-	chosen string
-	writes []arguments.Import
+	// hasPart says that a write has failed, so that the server has a part of a backup.
+	hasPart bool
+	// chosen is the backup that the volume remembers, under the ID chosenBy.
+	chosen, chosenBy string
+	writes           []arguments.Import
 }
 
 func (r *repository) run(written []string) (code int32, message string) {
@@ -46,10 +49,12 @@ func (r *repository) run(written []string) (code int32, message string) {
 		return 0, string(text)
 	}
 	switch snapshot := strings.Replace(told.Snapshot, "latest", r.latest, 1); {
+	case fills && r.chosen != "" && path.Dir(fill.ID) != path.Dir(r.chosenBy): // The server of a deleted Chroma has left a database.
+		return found(report.FoundData, "")
 	case fills && r.chosen != "":
 		return found(report.FoundRecords, r.chosen)
 	case !fills && !told.Plan:
-		r.writes = append(r.writes, told)
+		r.writes, r.hasPart = append(r.writes, told), r.writeEnds != exit.Fine
 		if r.writeEnds == exit.Fine && len(told.Choice.Collections) == 0 {
 			r.lacksData = false
 		} else if !r.hasOtherData {
@@ -60,7 +65,7 @@ func (r *repository) run(written []string) (code int32, message string) {
 			return 0, string(text)
 		}
 		return int32(r.writeEnds), "Wrote " + snapshot + "."
-	case onCreate && r.hasOtherData && (fills || told.Chroma.Server+told.Vald.Gateway != ""):
+	case onCreate && (r.hasOtherData || r.hasPart) && (fills || told.Chroma.Server+told.Vald.Gateway != ""):
 		return found(report.FoundData, "")
 	case r.planEnds != exit.Fine:
 		return int32(r.planEnds), "the store does not answer"
@@ -72,7 +77,7 @@ func (r *repository) run(written []string) (code int32, message string) {
 	case !onCreate && r.hasOtherData && !told.OnlyMissing && !told.Overwrite:
 		return int32(exit.Refused), "the target has other data"
 	case fills:
-		r.chosen = snapshot
+		r.chosen, r.chosenBy = snapshot, fill.ID
 		fallthrough
 	default:
 		return found(report.FoundRecords, snapshot)

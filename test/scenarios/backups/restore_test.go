@@ -24,7 +24,7 @@ import (
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
-const onCreate = "{schedule: '@daily', repositorySecret: {name: repository}, restoreOnCreate: true}"
+const startsEmpty = "{schedule: '@daily', repositorySecret: {name: repository}, restoreOnCreate: false}"
 
 var singleNode = system{chroma.GroupVersionKind(), "demo-backup", "storage: {size: 1Gi}"}
 
@@ -54,10 +54,12 @@ func (w *world) restore(field string) string {
 	return untyped.Text(w.composite(), "status", "restore", field)
 }
 
+func (w *world) nextRestoreID() string { return untyped.Text(w.composite(), "status", "nextRestoreID") }
+
 // ask for a restore, and let no time pass.
 func (w *world) ask(request chroma.RestoreRequest) {
 	w.t.Helper()
-	request.ID, request.Of, request.RepositorySecret = untyped.Text(w.composite(), "status", "nextRestoreID"), name, "repository"
+	request.ID, request.Of, request.RepositorySecret = w.nextRestoreID(), name, "repository"
 	text, err := json.Marshal(request)
 	w.must(err)
 	w.must(faults.Of(w.Cluster).Annotate(w.kind, namespace, name, chroma.AnnotationRestore, string(text)))
@@ -97,7 +99,7 @@ func TestRestoreOnCreate(t *testing.T) {
 			"StartedEmpty": {},
 			"KeptData":     {latest: "aaaa", hasOtherData: true},
 		} {
-			w := createWith(t, of, onCreate, r)
+			w := createWith(t, of, scheduled, r)
 			w.wait()
 			w.expectInUse("True " + want)
 			if wrote := len(r.writes) > 0; wrote != (want == "Restored") {
@@ -114,7 +116,7 @@ func TestNewObjectWaitsOnDoubt(t *testing.T) {
 		want    string
 	}{
 		"StoreReturns": {func(_ *world, r *repository) { r.planEnds = exit.Fine }, "True Restored"},
-		"FieldIsRemoved": {func(w *world, r *repository) {
+		"FieldIsFalse": {func(w *world, r *repository) {
 			r.lacksData = false
 			w.set("spec.backup.restoreOnCreate", "false")
 		}, "Unknown RestoreCancelled"},
@@ -132,7 +134,7 @@ func TestNewObjectWaitsOnDoubt(t *testing.T) {
 			forEachSystem(t, func(t *testing.T, of system) {
 				t.Helper()
 				r := &repository{latest: "aaaa", lacksData: true, isNew: true, planEnds: exit.Refused}
-				w := createWith(t, of, onCreate, r)
+				w := createWith(t, of, scheduled, r)
 				w.Advance(3 * time.Minute)
 				w.expect(finding.DataRestored, "False RestoreBlocked", "the store does not answer")
 				if len(w.Store().List(valdv1.GroupVersion().WithKind(valdv1.KindValdRelease), namespace)) > 0 {
@@ -150,10 +152,10 @@ func TestRestoreOnCreateLeavesRunningObject(t *testing.T) {
 	skip.Below(t, level.All)
 	forEachSystem(t, func(t *testing.T, of system) {
 		t.Helper()
-		w := createWith(t, of, scheduled, &repository{latest: "aaaa"})
+		w := createWith(t, of, startsEmpty, &repository{latest: "aaaa"})
 		w.wait()
 		before := w.running()
-		w.set("spec.backup", onCreate)
+		w.set("spec.backup.restoreOnCreate", "true")
 		w.loseStatus()
 		w.expectInUse("")
 		if diff := cmp.Diff(before, w.running()); diff != "" {
@@ -176,7 +178,7 @@ func TestSourceComesBeforeRestoreOnCreate(t *testing.T) {
 	r := &repository{latest: "aaaa", lacksData: true, isNew: true}
 	of := singleNode
 	of.spec = "storage: {size: 1Gi, source: {backup: {of: other, snapshot: bbbb, repositorySecret: {name: repository}}}}"
-	w := createWith(t, of, onCreate, r, "gateway: {}", "access: {tokensSecret: {name: tokens}}")
+	w := createWith(t, of, scheduled, r, "gateway: {}", "access: {tokensSecret: {name: tokens}}")
 	w.wait()
 	w.expectInUse("True Restored", "Wrote bbbb")
 	w.loseStatus()
@@ -189,7 +191,7 @@ func TestInterruptedRestoreContinuesItsBackup(t *testing.T) {
 	forEachSystem(t, func(t *testing.T, of system) {
 		t.Helper()
 		r := &repository{latest: "aaaa", writeEnds: exit.Unhealthy}
-		w := createWith(t, of, scheduled, r)
+		w := createWith(t, of, startsEmpty, r)
 		w.wait()
 		w.request(chroma.RestoreRequest{Snapshot: "latest"})
 		w.expect(finding.DataRestored, "False RestoreIncomplete")
@@ -217,7 +219,7 @@ func TestRestoreIntoServerInUse(t *testing.T) {
 	forEachSystem(t, func(t *testing.T, of system) {
 		t.Helper()
 		r := &repository{latest: "aaaa", hasOtherData: true}
-		w := createWith(t, of, scheduled, r)
+		w := createWith(t, of, startsEmpty, r)
 		w.wait()
 		w.request(chroma.RestoreRequest{Snapshot: "latest"})
 		w.expectInUse("Unknown RestoreRefused", "other data")
@@ -255,7 +257,7 @@ func TestRestoreIntoServerInUse(t *testing.T) {
 func TestRestoreWaitsForRunningBackup(t *testing.T) {
 	skip.Below(t, level.Merge)
 	r := &repository{latest: "aaaa"}
-	w := createWith(t, vald, scheduled, r)
+	w := createWith(t, vald, startsEmpty, r)
 	w.wait()
 	pod := store.Key{GVK: cluster.Pod(), Namespace: namespace, Name: "backup"}.Object(map[string]any{
 		"spec": w.parse("{containers: [{name: backup, image: agent}]}"),
@@ -271,7 +273,7 @@ func TestRestoreWaitsForRunningBackup(t *testing.T) {
 
 func TestRestartedAgentOfValdIsFilledAgain(t *testing.T) {
 	r := &repository{latest: "aaaa", lacksData: true}
-	w := createWith(t, vald, onCreate, r)
+	w := createWith(t, vald, scheduled, r)
 	w.Until(1500, func() bool { return len(r.writes) > 0 })
 	faults.Of(w.Cluster).SetCrossplaneDown(true)
 	r.lacksData = faults.Of(w.Cluster).CrashPod(namespace, "vald-agent-1", 137, false)
@@ -286,7 +288,7 @@ func TestRestartedAgentOfValdIsFilledAgain(t *testing.T) {
 func TestLostVolumeIsFilled(t *testing.T) {
 	skip.Below(t, level.Merge)
 	r := &repository{}
-	w := createWith(t, singleNode, onCreate, r)
+	w := createWith(t, singleNode, scheduled, r)
 	w.wait()
 	service := w.Get(store.Kind("v1", "Service"), namespace, "demo-rw").GetUID()
 	request := chroma.RestoreRequest{Snapshot: "aaaa", LostPVC: untyped.Text(w.composite(), "status", "pvcUID")}
@@ -313,7 +315,7 @@ func TestLostVolumeIsFilled(t *testing.T) {
 func TestRepeatChecksWronglyStoredRecords(t *testing.T) {
 	skip.Below(t, level.Merge)
 	r := &repository{latest: "aaaa", lacksData: true, writeEnds: exit.Unhealthy}
-	w := createWith(t, vald, onCreate, r)
+	w := createWith(t, vald, scheduled, r)
 	w.wait()
 	r.writeEnds, r.hasOtherData = exit.Fine, true
 	w.request(chroma.RestoreRequest{Snapshot: "latest"})
@@ -329,7 +331,7 @@ func TestRestoreThatCannotStartReleasesBackups(t *testing.T) {
 		"NoNode":     func(w *world) chroma.ServiceAccountName { faults.Of(w.Cluster).SetUnschedulable(true); return "" },
 	} {
 		t.Run(cause, func(t *testing.T) {
-			w := createWith(t, vald, scheduled, &repository{latest: "aaaa"})
+			w := createWith(t, vald, startsEmpty, &repository{latest: "aaaa"})
 			w.wait()
 			w.request(chroma.RestoreRequest{Snapshot: "latest", ServiceAccountName: block(w)})
 			w.expect(finding.BackupReady, "Unknown BackupHeld")
@@ -341,7 +343,7 @@ func TestRestoreThatCannotStartReleasesBackups(t *testing.T) {
 
 func TestRequestLeavesFilledVolume(t *testing.T) {
 	skip.Below(t, level.Merge)
-	w := createWith(t, singleNode, onCreate, &repository{})
+	w := createWith(t, singleNode, scheduled, &repository{})
 	w.Repository = func([]string) (int32, string) { return 0, "Restored the files." }
 	w.Until(1500, func() bool { return w.restore("message") != "" })
 	w.request(chroma.RestoreRequest{Snapshot: "latest"})
@@ -352,7 +354,7 @@ func TestRequestLeavesFilledVolume(t *testing.T) {
 
 func TestHibernatedChromaRestoresWhenWoken(t *testing.T) {
 	skip.Below(t, level.Merge)
-	w := createWith(t, singleNode, onCreate, &repository{latest: "aaaa", lacksData: true, isNew: true}, "hibernate: true")
+	w := createWith(t, singleNode, scheduled, &repository{latest: "aaaa", lacksData: true, isNew: true}, "hibernate: true")
 	w.wait()
 	w.expect(finding.DataRestored, "Unknown RestoreWaiting")
 	w.expect(finding.BackupReady, "Unknown BackupPending")
@@ -372,7 +374,7 @@ func TestRestoreSurvivesFaults(t *testing.T) {
 				}
 				isNew := seed%2 == 0
 				r := &repository{latest: "aaaa", lacksData: isNew, isNew: isNew, writeEnds: exit.Error}
-				w := createWith(t, of, map[bool]string{true: onCreate, false: scheduled}[isNew], r)
+				w := createWith(t, of, map[bool]string{true: scheduled, false: startsEmpty}[isNew], r)
 				if !isNew {
 					w.wait()
 					w.ask(chroma.RestoreRequest{Snapshot: "latest"})

@@ -31,14 +31,14 @@ func (w *world) origin() string {
 
 func TestUsedSourceGivesWayToOwnBackups(t *testing.T) {
 	skip.Below(t, level.All)
-	w := createWith(t, withSource(""), onCreate, &repository{lacksData: true, isNew: true})
+	w := createWith(t, withSource(""), scheduled, &repository{lacksData: true, isNew: true})
 	w.wait()
 	w.expectInUse("True Restored", "Wrote bbbb")
 	if diff := cmp.Diff("1ea1eb15311e2858/fcd4c13d3d70ca15", w.origin()); diff != "" {
 		t.Errorf("the fingerprint that stored backups have: -want, +got:\n%s", diff)
 	}
 
-	w = createWith(t, withSource(""), onCreate, &repository{latest: "aaaa", origin: w.origin(), lacksData: true, isNew: true})
+	w = createWith(t, withSource(""), scheduled, &repository{latest: "aaaa", origin: w.origin(), lacksData: true, isNew: true})
 	w.wait()
 	w.expectInUse("True Restored", "Wrote aaaa")
 	before := w.running()[chroma.PodName(name)]
@@ -64,7 +64,7 @@ func TestDoubtAboutSourceWaitsForUser(t *testing.T) {
 		{"before: '2026-01-01T00:00:00Z'", `"restoreOnCreate":false`, "bbbb", func(w *world) { w.set("spec.backup.restoreOnCreate", "false") }},
 	} {
 		r := &repository{latest: "aaaa", lacksData: true, isNew: true, planEnds: exit.Error}
-		w := createWith(t, withSource(tc.fields), onCreate, r)
+		w := createWith(t, withSource(tc.fields), scheduled, r)
 		w.wait()
 		w.expect(finding.DataRestored, "False RestoreBlocked", tc.command)
 		tc.choose(w)

@@ -122,7 +122,7 @@ func TestValdAdoptsOrphanedCronJob(t *testing.T) {
 
 func TestValdBackupLearnsOfRestarts(t *testing.T) {
 	skip.Below(t, level.All)
-	w := createWith(t, vald, onCreate, &repository{latest: "aaaa", lacksData: true})
+	w := createWith(t, vald, scheduled, &repository{latest: "aaaa", lacksData: true})
 	expect := func(when string, want map[string]int64) {
 		t.Helper()
 		w.wait()

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/types"
 	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -31,15 +30,9 @@ func WithIdentity(pod *applycorev1.PodApplyConfiguration, identity Identity) *ap
 }
 
 // WithRestore fills the volume of a Pod with the agent before anything else.
-func WithRestore(
-	pod *applycorev1.PodApplyConfiguration,
-	work restores.Fill,
-	owner types.UID,
-) *applycorev1.PodApplyConfiguration {
+func WithRestore(pod *applycorev1.PodApplyConfiguration, work restores.Fill) *applycorev1.PodApplyConfiguration {
 	prepare, source := pod.Spec.InitContainers[0], work.Source
-	command := arguments.Restore{Folder: DataPath, Of: source.Of, Snapshot: source.Snapshot, Origin: work.Origin}
-	command.OnCreate = work.ID == chroma.RestoreOnCreate && work.Origin == "" // With an origin, a missing backup leads to the source.
-	command.ID = string(owner) + "/" + work.ID
+	command := arguments.Restore{Folder: DataPath, Of: source.Of, Snapshot: source.Snapshot, Origin: work.Origin, OnCreate: work.OnCreate, ID: work.ID}
 	if work.PodID != "" {
 		pod.WithAnnotations(map[string]string{chroma.AnnotationRestoreID: work.PodID})
 	}

@@ -146,6 +146,7 @@ func TestRequirementsHaveNamespace(t *testing.T) {
 	want := map[string]reconcile.Requirement{
 		"default-template":            {APIVersion: "v1", Kind: "ConfigMap", Namespace: "search-prod", Name: "template"},
 		"nodes":                       {APIVersion: "v1", Kind: "Node", Labels: map[string]string{"example.com/namespace": "search-prod"}},
+		"restore-mark":                {APIVersion: "v1", Kind: "ConfigMap", Namespace: "search-prod", Name: "my-vor-vald-unfinished-restore"},
 		"name-of-valdrelease-green-a": release("green-a"),
 		"name-of-valdrelease-green-b": release("green-b"),
 		"name-of-valdrelease-blue-a":  release("blue-a"),

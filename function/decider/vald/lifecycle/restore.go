@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
 
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
@@ -21,19 +22,26 @@ func (w world) observeRestore() (restore.Restore, error) {
 		Kind: backup.Vald, Object: w.vor.ObjectMeta, Backup: w.vor.Spec.Backup,
 		Agent: w.Settings.Agent, Security: w.Settings.Security, Now: w.Now,
 		Remembered: restore.Memory{Status: w.vor.Status.Restore, NextID: w.vor.Status.NextRestoreID},
+		Unserved:   len(w.observed) == 0 && !w.Settings.Vald.DeliverObjects, Answers: w.Required,
 	}.Observe(w.Observed)
 }
 
 // restoreSubject says whether the function is about to create the first ValdRelease.
 func (w world) restoreSubject(wishes []wish) restore.Subject {
-	hasVolumes := slices.ContainsFunc(wishes, func(of wish) bool { return len(of.existing.pvcs) > 0 })
-	subject := restore.Subject{Undeployed: len(w.observed) == 0 && !hasVolumes}
+	var pvcs []*corev1.PersistentVolumeClaim
+	for _, of := range wishes {
+		for _, pvc := range of.existing.pvcs {
+			pvcs = append(pvcs, pvc.PersistentVolumeClaim)
+		}
+	}
+	subject := restore.Subject{Undeployed: len(w.observed) == 0 && len(pvcs) == 0, Stores: restore.OnVolumes(pvcs...)}
 	_, wasCreated := w.before[finding.ServerReady]
 	wasCreated = wasCreated || slices.ContainsFunc(w.vor.Status.Clusters, func(of valdv1.ClusterStatus) bool {
 		return of.Created
 	})
 	switch {
 	case w.Settings.Vald.DeliverObjects, len(w.observed) > 0, wasCreated:
+		subject.Origin = restore.Established
 	case slices.ContainsFunc(wishes, func(of wish) bool { return of.existing.resource != nil }):
 		subject.Origin = restore.Adopted
 	case slices.ContainsFunc(wishes, func(of wish) bool { return w.Required[askName(of.role)].Absent() }):

@@ -127,6 +127,7 @@ metadata:
       port: 8000
       stdout_tracing: true
     chroma.chromadotnet.org/data-before: '{"dataRecord":"a708a7ae-0000-4000-8000-00000000000e/0","dataSchema":1}'
+    chroma.chromadotnet.org/needs-data: "true"
     chroma.chromadotnet.org/user-hash: dc0c55048329dc51
     chroma.chromadotnet.org/wanted-agent: ghcr.io/function-chroma/function-chroma:v0.1.0
     chroma.chromadotnet.org/wanted-image: docker.io/chromadb/chroma:1.5.9
@@ -297,6 +298,11 @@ spec:
           containerName: chroma
           divisor: "1"
           resource: limits.memory
+    - name: CHROMA_NEEDS_DATA
+      valueFrom:
+        fieldRef:
+          apiVersion: v1
+          fieldPath: metadata.annotations['chroma.chromadotnet.org/needs-data']
     image: ghcr.io/function-chroma/function-chroma:v0.1.0
     name: prepare
     resources:

@@ -478,7 +478,7 @@ apiVersion: kubernetes.m.crossplane.io/v1alpha1
 kind: Object
 metadata:
   annotations:
-    chroma.chromadotnet.org/reconcile-request: "51"
+    chroma.chromadotnet.org/reconcile-request: "52"
     crossplane.io/composition-resource-name: version-record
   labels:
     app.kubernetes.io/component: server
