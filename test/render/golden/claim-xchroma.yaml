@@ -9,6 +9,10 @@ spec:
     kind: Object
     name: demo-pvc
     namespace: team-a
+  - apiVersion: networking.k8s.io/v1
+    kind: NetworkPolicy
+    name: demo-access
+    namespace: team-a
   - apiVersion: v1
     kind: ConfigMap
     name: demo-config
@@ -45,6 +49,8 @@ status:
     status: "False"
     type: Ready
   endpoint: http://demo-rw.team-a.svc:8000
+  network:
+    audience: Pending
   nextRestoreID: 3f0c534a
   phase: Creating
   pvc: demo-1
@@ -79,6 +85,60 @@ metadata:
     name: demo-x7k2p
     uid: 343031af-ce61-5eaa-932a-95ab1d47c1b4
 ---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: network-policy
+  labels:
+    app.kubernetes.io/component: server
+    app.kubernetes.io/instance: demo
+    app.kubernetes.io/managed-by: function-chroma
+    app.kubernetes.io/name: chroma
+    chroma.chromadotnet.org/chroma: demo
+    crossplane.io/claim-name: demo
+    crossplane.io/claim-namespace: team-a
+    crossplane.io/composite: demo-x7k2p
+  name: demo-access
+  namespace: team-a
+  ownerReferences:
+  - apiVersion: chroma.chromadotnet.org/v1alpha1
+    blockOwnerDeletion: true
+    controller: true
+    kind: XChroma
+    name: demo-x7k2p
+    uid: 343031af-ce61-5eaa-932a-95ab1d47c1b4
+spec:
+  ingress:
+  - from:
+    - podSelector: {}
+    ports:
+    - port: 8000
+      protocol: TCP
+    - endPort: 7999
+      port: 1
+      protocol: TCP
+    - endPort: 65535
+      port: 8004
+      protocol: TCP
+  - ports:
+    - port: 8001
+      protocol: TCP
+  - from:
+    - podSelector:
+        matchLabels:
+          app.kubernetes.io/component: backup
+          chroma.chromadotnet.org/chroma: demo
+    ports:
+    - port: 8003
+      protocol: TCP
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/component: server
+      chroma.chromadotnet.org/chroma: demo
+  policyTypes:
+  - Ingress
+---
 apiVersion: kubernetes.m.crossplane.io/v1alpha1
 kind: Object
 metadata:
@@ -111,6 +171,7 @@ spec:
         annotations:
           argocd.argoproj.io/compare-options: IgnoreExtraneous
           argocd.argoproj.io/sync-options: Prune=false,Delete=false
+          chroma.chromadotnet.org/closed-by-default: "true"
           chroma.chromadotnet.org/created-for: 343031af-ce61-5eaa-932a-95ab1d47c1b4/0001-01-01T00:00:00Z
         labels:
           app.kubernetes.io/component: server

@@ -86,13 +86,13 @@ status:
     status: "False"
     type: Ready
   endpoint: http://rust-frontend-service.default.svc:8000
-  nextRestoreID: 29dc9393
   phase: Creating
 ---
 apiVersion: v1
 kind: ServiceAccount
 metadata:
   annotations:
+    chroma.chromadotnet.org/closed-by-default: "true"
     crossplane.io/composition-resource-name: serviceaccount-sysdb-serviceaccount
   labels:
     chroma.chromadotnet.org/chroma: vectors

@@ -79,6 +79,7 @@ apiVersion: v1
 kind: ServiceAccount
 metadata:
   annotations:
+    chroma.chromadotnet.org/closed-by-default: "true"
     crossplane.io/composition-resource-name: serviceaccount-sysdb-serviceaccount
   labels:
     chroma.chromadotnet.org/chroma: vectors

@@ -56,6 +56,9 @@ status:
     chroma: 1.5.9
   defaultImage: docker.io/chromadb/chroma:1.5.9
   endpoint: http://demo-rw.default.svc:8000
+  network:
+    audience: UnknownClients
+    openByDefault: true
   nextRestoreID: 0a6040e2
   phase: Creating
   pvc: demo-1

@@ -17,6 +17,9 @@ spec:
       kind: ConfigMap
       name: protected-config
     - apiVersion: v1
+      kind: Secret
+      name: protected-issued-tokens
+    - apiVersion: v1
       kind: Service
       name: protected-rw
 status:
@@ -36,6 +39,11 @@ status:
     status: "False"
     type: UpgradeBlocked
   - lastTransitionTime: "2024-01-01T00:00:00Z"
+    message: Secret protected-issued-tokens is not up to date yet.
+    reason: ClientSecretsPending
+    status: "False"
+    type: ClientsReady
+  - lastTransitionTime: "2024-01-01T00:00:00Z"
     reason: ReconcileSuccess
     status: "True"
     type: Synced
@@ -44,6 +52,9 @@ status:
     status: "False"
     type: Ready
   endpoint: http://protected-rw.default.svc:8000
+  issuedTokensSecret: protected-issued-tokens
+  network:
+    audience: Pending
   nextRestoreID: 815b397e
   phase: Creating
   pvc: protected-1
@@ -75,6 +86,30 @@ metadata:
     kind: Chroma
     name: protected
     uid: 30c0814d-6896-50dd-8af5-6aecb309be23
+---
+apiVersion: v1
+kind: Secret
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: issued-tokens
+  labels:
+    app.kubernetes.io/component: server
+    app.kubernetes.io/instance: protected
+    app.kubernetes.io/managed-by: function-chroma
+    app.kubernetes.io/name: chroma
+    chroma.chromadotnet.org/chroma: protected
+    crossplane.io/composite: protected
+  name: protected-issued-tokens
+  namespace: default
+  ownerReferences:
+  - apiVersion: chroma.chromadotnet.org/v1alpha1
+    blockOwnerDeletion: true
+    controller: true
+    kind: Chroma
+    name: protected
+    uid: 30c0814d-6896-50dd-8af5-6aecb309be23
+  resourceVersion: "1"
+type: Opaque
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -109,6 +144,12 @@ spec:
   - ports:
     - port: 8001
       protocol: TCP
+  - from:
+    - podSelector:
+        matchLabels:
+          app.kubernetes.io/component: backup
+          chroma.chromadotnet.org/chroma: protected
+    ports:
     - port: 8003
       protocol: TCP
   - from:
@@ -156,6 +197,7 @@ spec:
         annotations:
           argocd.argoproj.io/compare-options: IgnoreExtraneous
           argocd.argoproj.io/sync-options: Prune=false,Delete=false
+          chroma.chromadotnet.org/closed-by-default: "true"
           chroma.chromadotnet.org/created-for: 30c0814d-6896-50dd-8af5-6aecb309be23/0001-01-01T00:00:00Z
         labels:
           app.kubernetes.io/component: server

@@ -41,6 +41,8 @@ status:
     status: "False"
     type: Ready
   endpoint: http://search-rw.default.svc:8000
+  network:
+    audience: Tokens
   nextRestoreID: ae1bf770
   phase: Creating
   pvc: search-1
@@ -107,6 +109,7 @@ spec:
         annotations:
           argocd.argoproj.io/compare-options: IgnoreExtraneous
           argocd.argoproj.io/sync-options: Prune=false,Delete=false
+          chroma.chromadotnet.org/closed-by-default: "true"
           chroma.chromadotnet.org/created-for: 1cfd71bc-72d0-538a-9e44-7081fd4f21c2/0001-01-01T00:00:00Z
         labels:
           app.kubernetes.io/component: server

@@ -10,6 +10,9 @@ spec:
     - apiVersion: kubernetes.m.crossplane.io/v1alpha1
       kind: Object
       name: patient-pvc
+    - apiVersion: networking.k8s.io/v1
+      kind: NetworkPolicy
+      name: patient-access
     - apiVersion: v1
       kind: ConfigMap
       name: patient-config
@@ -49,6 +52,8 @@ status:
     status: "False"
     type: Ready
   endpoint: http://patient-rw.default.svc:8000
+  network:
+    audience: Pending
   nextRestoreID: efc45b65
   phase: Creating
   pvc: patient-1
@@ -81,6 +86,63 @@ metadata:
     name: patient
     uid: bdb5b380-0e48-5022-957c-19e3f388573a
 ---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: network-policy
+  labels:
+    app.kubernetes.io/component: server
+    app.kubernetes.io/instance: patient
+    app.kubernetes.io/managed-by: function-chroma
+    app.kubernetes.io/name: chroma
+    chroma.chromadotnet.org/chroma: patient
+    crossplane.io/composite: patient
+  name: patient-access
+  namespace: default
+  ownerReferences:
+  - apiVersion: chroma.chromadotnet.org/v1alpha1
+    blockOwnerDeletion: true
+    controller: true
+    kind: Chroma
+    name: patient
+    uid: bdb5b380-0e48-5022-957c-19e3f388573a
+spec:
+  ingress:
+  - from:
+    - podSelector: {}
+    ports:
+    - port: 8000
+      protocol: TCP
+    - endPort: 7999
+      port: 1
+      protocol: TCP
+    - endPort: 65535
+      port: 8004
+      protocol: TCP
+  - ports:
+    - port: 8001
+      protocol: TCP
+  - from:
+    - podSelector:
+        matchLabels:
+          app.kubernetes.io/component: backup
+          chroma.chromadotnet.org/chroma: patient
+    ports:
+    - port: 8003
+      protocol: TCP
+  podSelector:
+    matchExpressions:
+    - key: app.kubernetes.io/component
+      operator: In
+      values:
+      - server
+      - gateway
+    matchLabels:
+      chroma.chromadotnet.org/chroma: patient
+  policyTypes:
+  - Ingress
+---
 apiVersion: kubernetes.m.crossplane.io/v1alpha1
 kind: Object
 metadata:
@@ -111,6 +173,7 @@ spec:
         annotations:
           argocd.argoproj.io/compare-options: IgnoreExtraneous
           argocd.argoproj.io/sync-options: Prune=false,Delete=false
+          chroma.chromadotnet.org/closed-by-default: "true"
           chroma.chromadotnet.org/created-for: bdb5b380-0e48-5022-957c-19e3f388573a/0001-01-01T00:00:00Z
         labels:
           app.kubernetes.io/component: server

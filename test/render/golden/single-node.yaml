@@ -10,6 +10,9 @@ spec:
     - apiVersion: kubernetes.m.crossplane.io/v1alpha1
       kind: Object
       name: demo-pvc
+    - apiVersion: networking.k8s.io/v1
+      kind: NetworkPolicy
+      name: demo-access
     - apiVersion: v1
       kind: ConfigMap
       name: demo-config
@@ -41,6 +44,8 @@ status:
     status: "False"
     type: Ready
   endpoint: http://demo-rw.default.svc:8000
+  network:
+    audience: Pending
   nextRestoreID: 0a6040e2
   phase: Creating
   pvc: demo-1
@@ -73,6 +78,58 @@ metadata:
     name: demo
     uid: 319d4ed2-c246-507d-8b0b-c083c0b80491
 ---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: network-policy
+  labels:
+    app.kubernetes.io/component: server
+    app.kubernetes.io/instance: demo
+    app.kubernetes.io/managed-by: function-chroma
+    app.kubernetes.io/name: chroma
+    chroma.chromadotnet.org/chroma: demo
+    crossplane.io/composite: demo
+  name: demo-access
+  namespace: default
+  ownerReferences:
+  - apiVersion: chroma.chromadotnet.org/v1alpha1
+    blockOwnerDeletion: true
+    controller: true
+    kind: Chroma
+    name: demo
+    uid: 319d4ed2-c246-507d-8b0b-c083c0b80491
+spec:
+  ingress:
+  - from:
+    - podSelector: {}
+    ports:
+    - port: 8000
+      protocol: TCP
+    - endPort: 7999
+      port: 1
+      protocol: TCP
+    - endPort: 65535
+      port: 8004
+      protocol: TCP
+  - ports:
+    - port: 8001
+      protocol: TCP
+  - from:
+    - podSelector:
+        matchLabels:
+          app.kubernetes.io/component: backup
+          chroma.chromadotnet.org/chroma: demo
+    ports:
+    - port: 8003
+      protocol: TCP
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/component: server
+      chroma.chromadotnet.org/chroma: demo
+  policyTypes:
+  - Ingress
+---
 apiVersion: kubernetes.m.crossplane.io/v1alpha1
 kind: Object
 metadata:
@@ -103,6 +160,7 @@ spec:
         annotations:
           argocd.argoproj.io/compare-options: IgnoreExtraneous
           argocd.argoproj.io/sync-options: Prune=false,Delete=false
+          chroma.chromadotnet.org/closed-by-default: "true"
           chroma.chromadotnet.org/created-for: 319d4ed2-c246-507d-8b0b-c083c0b80491/0001-01-01T00:00:00Z
         labels:
           app.kubernetes.io/component: server

@@ -10,9 +10,15 @@ spec:
     - apiVersion: kubernetes.m.crossplane.io/v1alpha1
       kind: Object
       name: team-pvc
+    - apiVersion: networking.k8s.io/v1
+      kind: NetworkPolicy
+      name: team-access
     - apiVersion: v1
       kind: ConfigMap
       name: team-config
+    - apiVersion: v1
+      kind: Secret
+      name: team-issued-tokens
     - apiVersion: v1
       kind: Service
       name: team-backup
@@ -57,12 +63,17 @@ status:
     status: Unknown
     type: ContinuousBackupReady
   - lastTransitionTime: "2024-01-01T00:00:00Z"
-    message: 'New Pods of the gateway cannot start: Secret team-tokens in spec.access
-      does not exist. To create Secret team-tokens with a token for a client: kubectl
-      chroma token create team CLIENT -n default'
+    message: 'New Pods of the gateway cannot start: Secret team-tls in spec.access
+      does not exist. Create the Secret, or correct its name: kubectl edit chroma
+      team -n default'
     reason: GatewayNeedsSecret
     status: "False"
     type: GatewayReady
+  - lastTransitionTime: "2024-01-01T00:00:00Z"
+    message: Secret team-issued-tokens is not up to date yet.
+    reason: ClientSecretsPending
+    status: "False"
+    type: ClientsReady
   - lastTransitionTime: "2024-01-01T00:00:00Z"
     reason: ReconcileSuccess
     status: "True"
@@ -72,6 +83,9 @@ status:
     status: "False"
     type: Ready
   endpoint: https://team-rw.default.svc:8000
+  issuedTokensSecret: team-issued-tokens
+  network:
+    audience: Tokens
   nextRestoreID: a0801801
   phase: Creating
   pvc: team-1
@@ -79,6 +93,7 @@ status:
   restore:
     data: New
     id: on-create
+    onCreate: true
     phase: Filling
     time: "2024-01-01T00:00:00Z"
   sizes:
@@ -144,6 +159,80 @@ metadata:
     name: team
     uid: ab529674-4ade-59a9-8998-30df6616d377
 ---
+apiVersion: v1
+kind: Secret
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: issued-tokens
+  labels:
+    app.kubernetes.io/component: server
+    app.kubernetes.io/instance: team
+    app.kubernetes.io/managed-by: function-chroma
+    app.kubernetes.io/name: chroma
+    chroma.chromadotnet.org/chroma: team
+    crossplane.io/composite: team
+  name: team-issued-tokens
+  namespace: default
+  ownerReferences:
+  - apiVersion: chroma.chromadotnet.org/v1alpha1
+    blockOwnerDeletion: true
+    controller: true
+    kind: Chroma
+    name: team
+    uid: ab529674-4ade-59a9-8998-30df6616d377
+  resourceVersion: "1"
+type: Opaque
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: network-policy
+  labels:
+    app.kubernetes.io/component: server
+    app.kubernetes.io/instance: team
+    app.kubernetes.io/managed-by: function-chroma
+    app.kubernetes.io/name: chroma
+    chroma.chromadotnet.org/chroma: team
+    crossplane.io/composite: team
+  name: team-access
+  namespace: default
+  ownerReferences:
+  - apiVersion: chroma.chromadotnet.org/v1alpha1
+    blockOwnerDeletion: true
+    controller: true
+    kind: Chroma
+    name: team
+    uid: ab529674-4ade-59a9-8998-30df6616d377
+spec:
+  ingress:
+  - ports:
+    - port: 8000
+      protocol: TCP
+    - endPort: 7999
+      port: 1
+      protocol: TCP
+    - endPort: 65535
+      port: 8004
+      protocol: TCP
+  - ports:
+    - port: 8001
+      protocol: TCP
+  - from:
+    - podSelector:
+        matchLabels:
+          app.kubernetes.io/component: backup
+          chroma.chromadotnet.org/chroma: team
+    ports:
+    - port: 8003
+      protocol: TCP
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/component: server
+      chroma.chromadotnet.org/chroma: team
+  policyTypes:
+  - Ingress
+---
 apiVersion: kubernetes.m.crossplane.io/v1alpha1
 kind: Object
 metadata:
@@ -174,6 +263,7 @@ spec:
         annotations:
           argocd.argoproj.io/compare-options: IgnoreExtraneous
           argocd.argoproj.io/sync-options: Prune=false,Delete=false
+          chroma.chromadotnet.org/closed-by-default: "true"
           chroma.chromadotnet.org/created-for: ab529674-4ade-59a9-8998-30df6616d377/0001-01-01T00:00:00Z
         labels:
           app.kubernetes.io/component: server
@@ -288,9 +378,9 @@ severity: Warning
 ---
 apiVersion: render.crossplane.io/v1beta1
 kind: Result
-message: 'Pipeline step "chroma": New Pods of the gateway cannot start: Secret team-tokens
-  in spec.access does not exist. To create Secret team-tokens with a token for a client:
-  kubectl chroma token create team CLIENT -n default'
+message: 'Pipeline step "chroma": New Pods of the gateway cannot start: Secret team-tls
+  in spec.access does not exist. Create the Secret, or correct its name: kubectl edit
+  chroma team -n default'
 reason: GatewayNeedsSecret
 severity: Warning
 ---

@@ -69,10 +69,11 @@ status:
   restore:
     data: New
     id: on-create
+    onCreate: true
     phase: Choosing
     pod: my-vor-restore-dcae0309
     time: "2024-01-01T00:00:00Z"
-  specHash: ea261a69fd0c767d252785632c8983a1
+  specHash: 09b57e8a06c41a11cd945aed230dd7bd
 ---
 apiVersion: render.crossplane.io/v1beta1
 kind: Result

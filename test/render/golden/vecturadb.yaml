@@ -10,6 +10,9 @@ spec:
     - apiVersion: kubernetes.m.crossplane.io/v1alpha1
       kind: Object
       name: vectura-pvc
+    - apiVersion: networking.k8s.io/v1
+      kind: NetworkPolicy
+      name: vectura-access
     - apiVersion: v1
       kind: ConfigMap
       name: vectura-config
@@ -41,6 +44,8 @@ status:
     status: "False"
     type: Ready
   endpoint: http://vectura-rw.default.svc:8000
+  network:
+    audience: Pending
   nextRestoreID: afb8c134
   phase: Creating
   pvc: vectura-1
@@ -73,6 +78,58 @@ metadata:
     name: vectura
     uid: 81e38f8c-cc35-5f26-b2a3-fde7c32f47be
 ---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: network-policy
+  labels:
+    app.kubernetes.io/component: server
+    app.kubernetes.io/instance: vectura
+    app.kubernetes.io/managed-by: function-chroma
+    app.kubernetes.io/name: chroma
+    chroma.chromadotnet.org/chroma: vectura
+    crossplane.io/composite: vectura
+  name: vectura-access
+  namespace: default
+  ownerReferences:
+  - apiVersion: chroma.chromadotnet.org/v1alpha1
+    blockOwnerDeletion: true
+    controller: true
+    kind: Chroma
+    name: vectura
+    uid: 81e38f8c-cc35-5f26-b2a3-fde7c32f47be
+spec:
+  ingress:
+  - from:
+    - podSelector: {}
+    ports:
+    - port: 8000
+      protocol: TCP
+    - endPort: 7999
+      port: 1
+      protocol: TCP
+    - endPort: 65535
+      port: 8004
+      protocol: TCP
+  - ports:
+    - port: 8001
+      protocol: TCP
+  - from:
+    - podSelector:
+        matchLabels:
+          app.kubernetes.io/component: backup
+          chroma.chromadotnet.org/chroma: vectura
+    ports:
+    - port: 8003
+      protocol: TCP
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/component: server
+      chroma.chromadotnet.org/chroma: vectura
+  policyTypes:
+  - Ingress
+---
 apiVersion: kubernetes.m.crossplane.io/v1alpha1
 kind: Object
 metadata:
@@ -103,6 +160,7 @@ spec:
         annotations:
           argocd.argoproj.io/compare-options: IgnoreExtraneous
           argocd.argoproj.io/sync-options: Prune=false,Delete=false
+          chroma.chromadotnet.org/closed-by-default: "true"
           chroma.chromadotnet.org/created-for: 81e38f8c-cc35-5f26-b2a3-fde7c32f47be/0001-01-01T00:00:00Z
         labels:
           app.kubernetes.io/component: server

@@ -56,6 +56,9 @@ status:
     chroma: 1.5.9
   defaultImage: docker.io/chromadb/chroma:1.5.9
   endpoint: http://demo-rw.default.svc:8000
+  network:
+    audience: UnknownClients
+    openByDefault: true
   nextRestoreID: 0a6040e2
   phase: Creating
   pvc: demo-1
@@ -259,6 +262,11 @@ spec:
           containerName: chroma
           divisor: "1"
           resource: limits.memory
+    - name: CHROMA_NEEDS_DATA
+      valueFrom:
+        fieldRef:
+          apiVersion: v1
+          fieldPath: metadata.annotations['chroma.chromadotnet.org/needs-data']
     image: ghcr.io/function-chroma/function-chroma:v0.1.0
     name: prepare
     resources:
