@@ -132,7 +132,9 @@ func TestPolicyCoversGateway(t *testing.T) {
 		}
 		got[name] = of
 	}
-	want := map[string]rights{"Client": {false, []int{8000}}, "Server": {true, nil}, "Gateway": {true, []int{8000, 8004}}, "Backup": {}, "OtherGateway": {}}
+	want := map[string]rights{
+		"Client": {false, []int{8000}}, "Server": {true, nil}, "Gateway": {true, []int{8000, 8004}}, "Backup": {false, []int{8003}}, "OtherGateway": {},
+	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
 	}
