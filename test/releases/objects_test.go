@@ -50,14 +50,16 @@ func TestUpgradeDisturbsNothing(t *testing.T) {
 		// field of the status that shows today's form.
 		field []string
 		ready string
+		// open says that the Chroma has clients that its manifest does not name.
+		open bool
 	}{
-		"single":    {[]string{"pvcUID"}, "True Available"},
-		"lost":      {[]string{"pvcUID"}, "False Creating"},
-		"demo":      {[]string{"migratedVersion"}, "True Available"},
-		"search":    {[]string{"specHash"}, "True Available"},
-		"delivered": {[]string{"specHash"}, "True Available"},
-		"shared":    {[]string{"pvcUID"}, "True Available"},
-		"steps":     {[]string{"pvcUID"}, "True Available"},
+		"single":    {[]string{"pvcUID"}, "True Available", true},
+		"lost":      {[]string{"pvcUID"}, "False Creating", true},
+		"demo":      {[]string{"migratedVersion"}, "True Available", true},
+		"search":    {[]string{"specHash"}, "True Available", false},
+		"delivered": {[]string{"specHash"}, "True Available", false},
+		"shared":    {[]string{"pvcUID"}, "True Available", false},
+		"steps":     {[]string{"pvcUID"}, "True Available", true},
 	}
 	forEachStored(t, func(t *testing.T, objects stored) {
 		for name, tc := range cases {
@@ -78,6 +80,9 @@ func TestUpgradeDisturbsNothing(t *testing.T) {
 				}
 				if untyped.Text(r.xr(), append([]string{"status"}, tc.field...)...) == "" {
 					t.Errorf("the status lacks %v", tc.field)
+				}
+				if got := untyped.At[bool](r.xr(), "status", "network", "openByDefault"); got != tc.open {
+					t.Errorf("status.network.openByDefault: want %t, got %t", tc.open, got)
 				}
 				for field, before := range untyped.At[map[string]any](objects.composite(name), "status") {
 					now := untyped.At[any](r.xr(), "status", field)
