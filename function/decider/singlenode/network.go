@@ -1,6 +1,8 @@
 package singlenode
 
 import (
+	"cmp"
+
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/utils/ptr"
@@ -37,11 +39,8 @@ func (w world) readNetwork() (network.Network, error) {
 
 // traces of an earlier server. While the PVC is missing, its Object still has its annotations.
 func (w world) traces() audience.Traces {
-	traces := audience.Traces{Stored: w.memory.network, Witness: w.answers[askPVC].Object(), Existed: w.memory.pvc.UID != ""}
-	if object := w.Observed[chroma.RolePVC]; traces.Witness == nil && object != nil {
-		traces.Witness = protocol.Manifest(object)
-	}
-	return traces
+	witness := cmp.Or(w.answers[askPVC].Object(), w.writers.SentPVC())
+	return audience.Traces{Stored: w.memory.network, Witness: witness, Existed: w.memory.pvc.UID != ""}
 }
 
 // networkStatus is unchanged while the PVC belongs to others: a user can still delete it, or hand it over with its clients.

@@ -71,6 +71,14 @@ func (w Writers) active() objectPair {
 	return objectPair{pvc: cmp.Or(w.current.pvc, w.former.pvc), record: cmp.Or(w.current.record, w.former.record)}
 }
 
+// SentPVC returns the PVC in the manifest of its Object, or nil without an Object.
+func (w Writers) SentPVC() *unstructured.Unstructured {
+	if object := w.active().pvc; object != nil {
+		return protocol.Manifest(object)
+	}
+	return nil
+}
+
 // sendOwner says whether a manifest has a Chroma as an owner of the PVC.
 func (w Writers) sendOwner(owner protocol.Owner) bool {
 	return owns(owner, protocol.Manifest(w.current.pvc)) || owns(owner, protocol.Manifest(w.former.pvc))
