@@ -162,9 +162,11 @@ func TestWhoConnects(t *testing.T) {
 		"ExistingWithTokens": {
 			Network{Input: audience.Input{Tokens: true, OpenByDefault: true}, Backups: OwnPort}, "", outcome{chroma.AudienceTokens, all, all, all, all},
 		},
-		"AllowFromAddsUp": {Network{Input: onlyAPI, Gateway: door}, "deny", outcome{chroma.AudienceAllowFrom, []string{"api", "gateway"}, all, backup, []string{"api", "gateway"}}},
-		"BackupAsClient":  {Network{Input: onlyAPI, Backups: AsClients}, "", outcome{chroma.AudienceAllowFrom, []string{"api", "backup"}, all, backup, all}},
-		"Everyone":        {Network{Input: peers(chroma.AllowFromEveryone), Gateway: door}, "deny", outcome{chroma.AudienceEveryone, all, all, backup, all}},
+		"AllowFromAddsUp": {
+			Network{Input: onlyAPI, Gateway: door}, "deny", outcome{chroma.AudienceAllowFrom, []string{"api", "gateway"}, all, backup, []string{"api", "gateway"}},
+		},
+		"BackupAsClient": {Network{Input: onlyAPI, Backups: AsClients}, "", outcome{chroma.AudienceAllowFrom, []string{"api", "backup"}, all, backup, all}},
+		"Everyone":       {Network{Input: peers(chroma.AllowFromEveryone), Gateway: door}, "deny", outcome{chroma.AudienceEveryone, all, all, backup, all}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var others []networkingv1.NetworkPolicy
