@@ -42,7 +42,7 @@ func TestRestoredPVCStartsServer(t *testing.T) {
 			w.want("demo", finding.ServerReady, metav1.ConditionFalse, finding.PVCLost)
 			w.apply(fromBackup(pvc))
 		}},
-		"Namespace": {"Velero restores all objects. The Objects still name the lost PVC.", func(w *world, _ *unstructured.Unstructured) {
+		"Namespace": {"Velero restores all objects. The Objects still name the lost PVC.", func(w *world, pvc *unstructured.Unstructured) {
 			objects := w.Objects()
 			for i, object := range objects {
 				if object.GetNamespace() == namespace {
@@ -50,6 +50,7 @@ func TestRestoredPVCStartsServer(t *testing.T) {
 				}
 			}
 			w.Restore(objects)
+			w.CloneVolume(pvc.GetUID(), w.pvc("demo").GetUID())
 		}},
 	}
 	for name, tc := range cases {
