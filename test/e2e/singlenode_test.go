@@ -49,7 +49,7 @@ func TestExample(t *testing.T) {
 	s.wantPort("neighbour", address, "8000", "open")
 	outside.wantPort("stranger", address, "8001", "open")
 	outside.wantPort("stranger", address, "8000", "closed")
-	s.kubectl("patch", "chroma", "demo", "--type=merge", "-p", "{spec: {access: {allowFrom: "+chroma.AllowFromEveryone+"}}}")
+	s.kubectl("patch", "chroma", "demo", "--type=merge", "-p", "spec: {access: {allowFrom: "+chroma.AllowFromEveryone+"}}")
 	outside.wantPort("stranger", address, "8000", "open")
 }
 

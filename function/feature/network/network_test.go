@@ -155,12 +155,12 @@ func TestWhoConnects(t *testing.T) {
 		"OtherOnServer":   {Network{Gateway: door}, "server", outcome{chroma.AudienceNamespace, api, api, api, neighbours}},
 		"OtherOnGateway":  {Network{Gateway: door}, "gateway", outcome{chroma.AudienceOtherPolicies, neighbours, all, backup, api}},
 		"OtherHasOurName": {Network{}, "demo-access", outcome{chroma.AudienceOtherPolicies, api, api, api, api}},
-		"Existing":        {Network{Input: audience.Input{OpenByDefault: true}}, "", outcome{chroma.AudienceUnknownClients, all, all, all, all}},
-		"Exposed":         {Network{Input: audience.Input{Exposed: true}}, "", outcome{chroma.AudienceExposed, all, all, all, all}},
+		"Existing":        {Network{OpenByDefault: true}, "", outcome{chroma.AudienceUnknownClients, all, all, all, all}},
+		"Exposed":         {Network{Exposed: true}, "", outcome{chroma.AudienceExposed, all, all, all, all}},
 		"Tokens":          {Network{Input: tokens}, "", outcome{chroma.AudienceTokens, all, all, all, all}},
 		"TokensAndBackup": {Network{Input: tokens, Backups: OwnPort, Gateway: door}, "", outcome{chroma.AudienceTokens, all, all, backup, all}},
 		"ExistingWithTokens": {
-			Network{Input: audience.Input{Tokens: true, OpenByDefault: true}, Backups: OwnPort}, "", outcome{chroma.AudienceTokens, all, all, all, all},
+			Network{Tokens: true, OpenByDefault: true, Backups: OwnPort}, "", outcome{chroma.AudienceTokens, all, all, all, all},
 		},
 		"AllowFromAddsUp": {
 			Network{Input: onlyAPI, Gateway: door}, "deny", outcome{chroma.AudienceAllowFrom, []string{"api", "gateway"}, all, backup, []string{"api", "gateway"}},
@@ -199,7 +199,7 @@ func TestDefaultNeverWidens(t *testing.T) {
 				others = append(others, foreign[name])
 			}
 		}
-		n, pods := Network{Running: server, Backups: OwnPort, Input: audience.Input{Tokens: bits&1 == 1}}, []labels.Set{server}
+		n, pods := Network{Running: server, Backups: OwnPort, Tokens: bits&1 == 1}, []labels.Set{server}
 		if bits&2 != 0 {
 			n.Gateway, pods = door, append(pods, door)
 		}
@@ -228,9 +228,9 @@ func TestPolicyStaysBetweenPods(t *testing.T) {
 }
 
 func TestPendingUntilPolicyRestricts(t *testing.T) {
-	open := policyOf(observe(t, Network{Input: audience.Input{Tokens: true}, Backups: OwnPort}, nil))
+	open := policyOf(observe(t, Network{Tokens: true, Backups: OwnPort}, nil))
 	closed := policyOf(observe(t, Network{}, nil))
-	named := Network{Input: audience.Input{OpenByDefault: true, AllowFrom: parse[[]networkingv1.NetworkPolicyPeer](t, chroma.AllowFromNamespace)}}
+	named := Network{OpenByDefault: true, AllowFrom: parse[[]networkingv1.NetworkPolicyPeer](t, chroma.AllowFromNamespace)}
 	for name, tc := range map[string]struct {
 		network Network
 		own     *networkingv1.NetworkPolicy
