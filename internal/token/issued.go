@@ -22,7 +22,7 @@ type Issued struct {
 
 // Client that has the token.
 func (i Issued) Client() Client {
-	return Client{Name: i.Name, Token: i.Token, Scope: Scope{Tenant: i.Tenant, Database: i.Database}, ReadOnly: i.ReadOnly, Issued: true}
+	return Client{Name: i.Name, Token: i.Token, Tenant: i.Tenant, Database: i.Database, ReadOnly: i.ReadOnly, Issued: true}
 }
 
 // IssuedIn the data of that Secret, without the administrator. A value that somebody has damaged has no tokens.

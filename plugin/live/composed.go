@@ -35,6 +35,9 @@ func byKind(references []corev1.ObjectReference) map[schema.GroupVersionKind][]c
 
 // readComposed objects of a kind.
 func (v *View) readComposed(ctx context.Context, client *cluster.Client, kind schema.GroupVersionKind, references []corev1.ObjectReference) {
+	if kind == cluster.Secret() {
+		return // Many users may not read them, and the condition ClientsReady describes them.
+	}
 	if len(references) <= few {
 		var group sync.WaitGroup
 		for _, reference := range references {

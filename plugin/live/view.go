@@ -238,9 +238,7 @@ func (v *View) read(ctx context.Context, client *cluster.Client) error {
 	if v.XR != nil {
 		if !v.glance || !v.Distributed() || v.failed() {
 			for kind, references := range byKind(References(v.XR, v.Namespace())) {
-				if kind != cluster.Secret() { // Many users may not read them, and the condition ClientsReady describes them.
-					group.Go(func() { v.readComposed(ctx, client, kind, references) })
-				}
+				group.Go(func() { v.readComposed(ctx, client, kind, references) })
 			}
 		}
 		group.Go(func() {

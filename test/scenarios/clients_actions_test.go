@@ -125,7 +125,7 @@ func (r *run) switchInvalidSpec(*choice) bool {
 }
 
 func asJSON(value any) string {
-	text, _ := json.Marshal(value) //nolint:errchkjson // It was decoded from JSON.
+	text, _ := json.Marshal(value)
 	return string(text)
 }
 
@@ -159,7 +159,7 @@ func (o *oracle) checkTokens(c store.Change) {
 		o.checkRecord(c.Before, c.After)
 	default:
 		o.checkNoToken("the metadata of "+c.Key.String(), asJSON(c.After.Object["metadata"]))
-		if text := string(dataOfSecret(o.w.t, c.After)[token.KeyToken]); chroma.ClientSecretName("demo", o.tokens.owners[text]) != c.Key.Name {
+		if owner := o.tokens.owners[string(dataOfSecret(o.w.t, c.After)[token.KeyToken])]; chroma.ClientSecretName("demo", owner) != c.Key.Name {
 			o.violatef(ruleTokens, "%s has a token that was never issued to its client", c.Key)
 		}
 	}

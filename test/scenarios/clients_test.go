@@ -76,7 +76,7 @@ func TestClientsChangeWithoutRestart(t *testing.T) {
 		t.Fatalf("the server takes the token for %q. -want, +got:\n%s", w.accepted(first).Name, diff)
 	}
 	w.settleWith(image159, withClients(chroma.Client{Name: "app", Database: "shop", ReadOnly: true}))
-	limited := token.Client{Name: "app", Token: first, Scope: token.Scope{Tenant: "default_tenant", Database: "shop"}, ReadOnly: true, Issued: true}
+	limited := token.Client{Name: "app", Token: first, Tenant: "default_tenant", Database: "shop", ReadOnly: true, Issued: true}
 	if diff := cmp.Diff(limited, w.accepted(w.secretOf("app")[token.KeyToken])); diff != "" {
 		t.Errorf("other permissions keep the token: -want, +got:\n%s", diff)
 	}
@@ -199,7 +199,6 @@ func TestSimulationOfClients(t *testing.T) {
 	for n := range number(t, "SIM_SEQUENCES", sequences) {
 		seed := uint64(first + n)
 		t.Run(fmt.Sprintf("SIM_SEED=%d", seed), func(t *testing.T) {
-			t.Parallel()
 			c, line := &choice{rand.New(rand.NewPCG(seed, 2))}, crossplane.Lines()[seed%uint64(len(crossplane.Lines()))]
 			define := pick(c, []func(*simulator.Config){withRivals, withRivals, claimBacked})
 			r := newRunOf(t, seed, func(config *simulator.Config) { define(config); config.Crossplane = crossplane.New(line) }, realFunction)

@@ -31,9 +31,11 @@ func TestClientsChangeNoPod(t *testing.T) {
 	pods := func() []corev1.PodTemplateSpec {
 		return []corev1.PodTemplateSpec{template("rust-frontend-service"), template(name + "-gateway")}
 	}
+	repository := map[string]any{"name": "s3"}
 	s.more = map[string]any{
-		"access": map[string]any{"clients": []any{map[string]any{"name": "app", "readOnly": true}}}, "gateway": map[string]any{},
-		"backup": map[string]any{"schedule": "github.com/function-chroma/function-chroma/daily", "repositorySecret": map[string]any{"name": "s3"}, "restoreOnCreate": false},
+		"access":  map[string]any{"clients": []any{map[string]any{"name": "app", "readOnly": true}}},
+		"gateway": map[string]any{},
+		"backup":  map[string]any{"schedule": "github.com/function-chroma/function-chroma/daily", "repositorySecret": repository, "restoreOnCreate": false},
 	}
 	s.create(newer)
 	before, app := pods(), data("-client-app")
@@ -48,7 +50,8 @@ func TestClientsChangeNoPod(t *testing.T) {
 			t.Errorf("the Pods with the labels %v do not mount the tokens", pod.Labels)
 		}
 	}
-	if job := untyped.At[any](s.Get(store.Kind("batch/v1", "CronJob"), namespace, name+"-backup"), "spec"); !strings.Contains(fmt.Sprint(job), "system.admin") {
+	job := untyped.At[any](s.Get(store.Kind("batch/v1", "CronJob"), namespace, name+"-backup"), "spec")
+	if !strings.Contains(fmt.Sprint(job), "system.admin") {
 		t.Error("the backups get no token for the whole server")
 	}
 	delete(s.more, "access")
