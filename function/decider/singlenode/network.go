@@ -51,12 +51,12 @@ func (d decision) networkStatus() *chroma.NetworkStatus {
 	return d.network.Status()
 }
 
-// policyBeforePod keeps a new Pod from starting without its NetworkPolicy. A server that has had clients does not wait for
-// a policy that cannot be written. ServerReady reports that policy in both cases.
+// policyBeforePod keeps a new Pod from starting without its NetworkPolicy. A server that has had clients does not wait if tokens
+// protect it, or if the policy cannot be written. ServerReady reports a refused policy in all cases.
 func (w world) policyBeforePod() finding.Finding {
 	_, refused := w.Refusal(chroma.RoleNetworkPolicy)
 	impossible := refused || w.Obstacle(chroma.RoleNetworkPolicy) != protocol.None
-	if !w.network.Pending() || impossible && w.memory.wasReady() {
+	if !w.network.Pending() || w.memory.wasReady() && (impossible || w.network.Tokens) {
 		return finding.Finding{}
 	}
 	return network.Awaited()
