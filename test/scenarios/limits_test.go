@@ -215,6 +215,7 @@ func TestSnapshotBeforeFirstServerLooksNew(t *testing.T) {
 			}
 			r.spec.Spec.Image = image159
 			r.switchBackup(nil)
+			r.spec.Spec.Backup.RestoreIfNew = new(false) // The story has no backup that could fill the volume.
 			r.did(r.createXR(nil))
 			r.reach(func() bool { return tc.moment(r) })
 			snapshot, before := r.snapshot(), visible()
