@@ -25,6 +25,7 @@ func TestGitOps(t *testing.T) {
 		newScene(t, 0).pushCurl()
 		withEachTool(t, tellStory)
 	})
+	t.Run("Application", func(t *testing.T) { withEachTool(t, syncApplication) })
 	t.Run("Vald", func(t *testing.T) { withEachTool(t, syncVald) })
 	t.Run("Claim", func(t *testing.T) {
 		newScene(t, 0).useClaims()
@@ -237,6 +238,33 @@ func (st story) replaceAndRevokeLastToken() {
 	st.git.replace("chroma.yaml", "  access:\n    clients:\n    - {name: shop, tenant: acme, database: shop, rotation: 1}\n", "")
 	st.push("Revoke the last client", syncHealthy)
 	st.answers(next, "acme", "shop", http.StatusUnauthorized)
+}
+
+// syncApplication also expects that the tool, which compares every few seconds, finds nothing to correct.
+func syncApplication(t *testing.T, tool gitTool, port string) {
+	t.Parallel()
+	s := newScene(t, 0)
+	a, n := newShop(s, port), s.syncWith(tool)
+	a.outlivesNamespace(func(file string) {
+		n.git.write("shop.yaml", file)
+		n.start(syncHealthy)
+		versions := func() string {
+			return s.kubectl("get", "chroma/demo", "deployment/shop", "-o", "jsonpath={.items[*].metadata.generation}") + " " +
+				s.kubectl("get", "secret/demo-client-shop", "-o", "jsonpath={.metadata.resourceVersion}")
+		}
+		before, stop := versions(), s.meanwhile(func() error {
+			// Flux is in progress during each comparison.
+			if state, details := tool.state(s, ""); state == syncDegraded || strings.Contains(details, "OutOfSync") {
+				return fmt.Errorf("%s: %s", state, details)
+			}
+			return nil
+		})
+		time.Sleep(40 * time.Second)
+		stop()
+		if diff := cmp.Diff(before, versions()); diff != "" {
+			t.Errorf("the generations of the Chroma and the Deployment, and the version of the Secret: -before, +after:\n%s", diff)
+		}
+	}, n.suspend)
 }
 
 // syncVald refuses a change that would lose the vectors.

@@ -13,7 +13,6 @@ import (
 
 	"github.com/function-chroma/function-chroma/function/decider/vald/values"
 	"github.com/function-chroma/function-chroma/test/e2e/cluster"
-	"github.com/function-chroma/function-chroma/test/e2e/images"
 )
 
 // A syncState is what a tool says about a commit.
@@ -39,17 +38,6 @@ var (
 	kindApplication   = kindOf("argoproj.io", "v1alpha1", "applications", "Application")
 	kindKustomization = kindOf("kustomize.toolkit.fluxcd.io", "v1", "kustomizations", "Kustomization")
 )
-
-// pushCurl is the image of the example's application.
-func (s *scene) pushCurl() {
-	s.Helper()
-	curl, err := images.Shell(s.Context(), "curl", "sed")
-	s.must(err)
-	image, err := curl.Build()
-	s.must(err)
-	_, err = pushTags(image, "curlimages/curl", "8.14.1")
-	s.must(err)
-}
 
 // flux has its objects in a namespace.
 type flux struct {
