@@ -86,12 +86,13 @@ func fieldsOfType(typ reflect.Type, path string) []string {
 	case reflect.Struct:
 		for field := range typ.Fields() {
 			name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
-			if name == "" {
+			switch name {
+			case "-": // JSON has no such field.
+			case "":
 				paths = append(paths, fieldsOfType(field.Type, path)...)
-				continue
+			default:
+				paths = append(append(paths, path+"."+name), fieldsOfType(field.Type, path+"."+name)...)
 			}
-			paths = append(paths, path+"."+name)
-			paths = append(paths, fieldsOfType(field.Type, path+"."+name)...)
 		}
 	}
 	sort.Strings(paths)
