@@ -137,6 +137,22 @@ func TestClientSecretFollowsTLS(t *testing.T) {
 	}
 }
 
+func TestNewClientSecretWaitsUntilServerUsesTLS(t *testing.T) {
+	w := newWorld(t, claimBacked)
+	w.settleWith(image159, withClients())
+	w.settleWith(image159, withClients(chroma.Client{Name: "app"}), func(c *chroma.Chroma) {
+		c.Spec.Access.TLSSecret = &chroma.SecretReference{Name: "demo-tls"}
+	})
+	if w.Get(kindSecret, namespace, "demo-client-app") != nil {
+		t.Error("an application could start without TLS")
+	}
+	w.apply(secretWith("demo-tls", nil, nil))
+	w.settle()
+	if got := w.secretOf("app")[token.KeySSL]; got != "true" {
+		t.Errorf("want TLS in the Secret, got %q", got)
+	}
+}
+
 func TestAccessWithoutTokens(t *testing.T) {
 	w := newWorld(t, nil)
 	w.addSecret("demo-tls")

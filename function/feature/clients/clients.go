@@ -213,6 +213,9 @@ func (c Clients) forApplication(client chroma.Client, observed record, state pro
 	if !isIssued {
 		return content{}
 	}
+	if c.Access.TLSSecret != nil && !c.usesTLS() && state.Observed[roleOf(client)] == nil { // The application would send its token as plain text.
+		return content{awaits: "The server does not use TLS yet."}
+	}
 	connection := token.Connection{Service: c.Service, Namespace: c.Namespace, Port: workload.Port, TLS: c.usesTLS()}
 	if c.usesTLS() {
 		name, existing := c.Served.TLSSecret.Name, state.Observed[roleOf(client)]
