@@ -2,9 +2,11 @@ package lint
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -21,7 +23,10 @@ import (
 func exposed(of subject) []manifest.Problem {
 	kind := corev1.ServiceType(untyped.Text(of.Unstructured, "spec", "service", "type"))
 	access := as[chroma.Access](untyped.At[map[string]any](of.Unstructured, "spec", "access"))
-	if kind != corev1.ServiceTypeLoadBalancer && kind != corev1.ServiceTypeNodePort || access.RequiresTokens() || len(access.AllowFrom) > 0 {
+	isRestricted := len(access.AllowFrom) > 0 && !slices.ContainsFunc(access.AllowFrom, func(peer networkingv1.NetworkPolicyPeer) bool {
+		return peer.IPBlock != nil && strings.HasSuffix(peer.IPBlock.CIDR, "/0")
+	})
+	if kind != corev1.ServiceTypeLoadBalancer && kind != corev1.ServiceTypeNodePort || access.RequiresTokens() || isRestricted {
 		return nil
 	}
 	return []manifest.Problem{{Field: "spec.service.type", Warning: true, Message: "everyone who reaches this " + string(kind) +

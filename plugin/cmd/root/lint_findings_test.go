@@ -64,6 +64,8 @@ func TestLintWarnsOfDangerousValues(t *testing.T) {
 		{sized + "service: {type: LoadBalancer}", "spec.service.type: everyone who reaches this LoadBalancer"},
 		{sized + "service: {type: NodePort}", "Set spec.access.clients"},
 		{sized + "service: {type: LoadBalancer}, access: {tokensSecret: {name: a}}", ""},
+		{sized + "service: {type: LoadBalancer}, access: {allowFrom: [{ipBlock: {cidr: 10.0.0.0/8}}]}", ""},
+		{sized + "service: {type: LoadBalancer}, access: {allowFrom: [{ipBlock: {cidr: 0.0.0.0/0}}]}", "everyone who reaches"},
 		{sized + "service: {type: ClusterIP}", ""},
 		{sized + "backup: {schedule: '@daily', repositorySecret: {name: a}, keep: {last: 1}, continuous: null}", "continuous: a key without"},
 		{sized + "access: null", "spec.access: a key without a value has no effect"},
