@@ -7,6 +7,7 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/utils/ptr"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/cluster"
@@ -70,8 +71,12 @@ func (o *options) backups(v *live.View) error {
 	if last := v.Chroma.Status.Backup; v.Distributed() || last != nil && last.Method == chroma.BackupThroughAPI {
 		how, flag = "To restore the last one into an empty Chroma", "--into"
 	}
-	return o.say("Its backups are kept. %s: kubectl chroma restore latest --of %s/%s %s NAME --secret %s -n %[2]s",
-		how, v.Namespace(), v.Name(), flag, v.Chroma.Spec.Backup.RepositorySecret.Name)
+	kept := "Its backups are kept"
+	if ptr.Deref(v.Chroma.Spec.Backup.RestoreIfNew, true) {
+		kept += ", and the same manifest restores them if it finds no data"
+	}
+	return o.say("%s. %s: kubectl chroma restore latest --of %s/%s %s NAME --secret %s -n %[3]s",
+		kept, how, v.Namespace(), v.Name(), flag, v.Chroma.Spec.Backup.RepositorySecret.Name)
 }
 
 // restore says how to undo a change of the policy that this command may have made before it failed.
