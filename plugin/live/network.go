@@ -19,19 +19,46 @@ import (
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/untyped"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
+	"github.com/function-chroma/function-chroma/plugin/job/network"
 )
 
 // Network says who can connect to a Chroma. It is nil until the function has decided that.
 func (v *View) Network() *v1.Network {
-	status := v.Chroma.Status.Network
-	if status == nil {
+	if v.Chroma.Status.Network == nil {
 		return nil
 	}
-	out := &v1.Network{Audience: string(status.Audience), Message: whoConnects(*status, v.Namespace()), OtherPolicies: status.OtherPolicies}
+	status := *v.Chroma.Status.Network
+	if len(v.userPolicies) > 0 {
+		status.Audience, status.OtherPolicies = chroma.AudienceOtherPolicies, v.userPolicies
+	}
+	out := &v1.Network{Audience: string(status.Audience), Message: whoConnects(status, v.Namespace()), OtherPolicies: status.OtherPolicies}
 	if status.Audience == chroma.AudienceUnknownClients {
 		out.ManifestLine = "allowFrom: " + chroma.AllowFromEveryone
 	}
+	if v.Distributed() && Text(v.Object, "spec", "distributed", "profile") == "" {
+		out.Message += "; without spec.distributed.profile, everyone can connect to the components behind the frontends"
+	}
 	return out
+}
+
+// ReadPolicies of a Chroma that is open by default, for which the function reads none. If the user's own policies select its Pods,
+// a new cluster changes nothing, and allowFrom would only open what they have closed. Without the permission, they stay unknown.
+func (v *View) ReadPolicies(ctx context.Context, client *cluster.Client) {
+	if v.Chroma == nil || v.Chroma.Status.Network == nil || v.Chroma.Status.Network.Audience != chroma.AudienceUnknownClients {
+		return
+	}
+	entrance := workload.Labels(v.Name())
+	if v.Chroma.Spec.Gateway != nil {
+		entrance = workload.ComponentLabels(v.Name(), chroma.ComponentGateway)
+	} else if v.Pod != nil {
+		entrance = v.Pod.GetLabels()
+	}
+	policies, _ := network.UserPolicies(ctx, client, v.Namespace())
+	for _, policy := range policies {
+		if (network.Policies{policy}).Restrict(entrance) {
+			v.userPolicies = append(v.userPolicies, policy.Name)
+		}
+	}
 }
 
 func whoConnects(status chroma.NetworkStatus, namespace string) string {

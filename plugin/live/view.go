@@ -73,6 +73,8 @@ type View struct {
 	below []*unstructured.Unstructured
 	// rawEvents are Events as the API server has them.
 	rawEvents []*corev1.Event
+	// userPolicies are the NetworkPolicies that ReadPolicies has found.
+	userPolicies []string
 	// xrError says why the composite of the claim cannot be read.
 	xrError error
 	// transient is the first failed read of a part that can succeed later.

@@ -53,6 +53,7 @@ func (q Query) Read(ctx context.Context) (Model, error) {
 		view.ReadFrontend(ctx, q.Cluster)
 	}
 	view.ReadClients(ctx, q.Cluster)
+	view.ReadPolicies(ctx, q.Cluster)
 	stalled := view.StalledCollections(ctx, q.Cluster)
 	model := Of(view)
 	model.StalledCollections = stalled

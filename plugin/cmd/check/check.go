@@ -161,6 +161,7 @@ func (c *checker) running(ctx context.Context, argument string) error {
 		v.ReadFrontend(ctx, client)
 	}
 	c.needs(ctx, v.Object)
+	v.ReadPolicies(ctx, client)
 	c.network(v)
 	c.tokens(ctx, v)
 	authorized, err := live.Authorize(ctx, client, v.Pod)
