@@ -54,6 +54,7 @@ type Phrase string
 // Phrases in the messages of conditions and of restores.
 const (
 	SaysRestored   Phrase = "Restored "
+	AcceptsLoss    Phrase = "A user has accepted the loss of the data."
 	AdvisesCommand Phrase = "kubectl "
 	AdvisesStatus  Phrase = "kubectl chroma status "
 )

@@ -134,6 +134,7 @@ const (
 	Restored                Reason = "Restored"
 	StartedEmpty            Reason = "StartedEmpty"
 	KeptData                Reason = "KeptData"
+	LossAccepted            Reason = "LossAccepted"
 	BackupHeld              Reason = "BackupHeld"
 
 	GatewayAvailable     Reason = "GatewayAvailable" // The gateway, in gateway.go.

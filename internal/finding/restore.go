@@ -23,6 +23,7 @@ func Restore() []Entry {
 			because("The field status.restore.message keeps the agent's message."),
 		good(StartedEmpty, on(DataRestored), "There was no backup to restore, so the server started empty."),
 		good(KeptData, on(DataRestored), "The server had data, so no backup was restored."),
+		good(LossAccepted, on(DataRestored), "The volume had lost its data, and a user has accepted the loss."),
 		waiting(BackupHeld, on(BackupReady), "No backup runs until the restore is verified.").
 			because("A backup of half the data would become the latest one. The condition DataRestored shows the restore."),
 	}

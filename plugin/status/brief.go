@@ -52,7 +52,7 @@ func (p printer) brief(s v1.Status) {
 
 // hasWarningLines says whether a healthy status has lines that a user must see all the same.
 func hasWarningLines(s v1.Status) bool {
-	if last := s.Restore; last != nil && (last.ID == chroma.RestoreEmptied || last.Phase == string(chroma.RestoreCancelled)) {
+	if last := s.Restore; last != nil && (last.ID == chroma.RestoreEmptied || last.Phase == string(chroma.RestoreCancelled) && !isLossAccepted(s)) {
 		return true
 	}
 	if v := s.Volume; v != nil && (v.SuspectVectors || v.NearMemoryLimit && !growsMemory(s) || v.NearOpenFilesLimit || v.HistoryShortened) {

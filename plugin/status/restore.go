@@ -37,6 +37,9 @@ func (p printer) restore(s v1.Status) {
 	if condition.Reason == string(finding.DataMissing) {
 		phase = "Waiting for your choice"
 	}
+	if isLossAccepted(s) {
+		phase = "Loss accepted"
+	}
 	p.line("Phase", fmt.Sprintf("%s  %s ago", phase, p.age(last.Time)))
 	p.line("Replacement", p.replacement(s))
 	p.line("Backup", fmt.Sprintf("%.8s", last.Snapshot))
@@ -45,10 +48,14 @@ func (p printer) restore(s v1.Status) {
 	}
 }
 
-// briefRestore is silent about a first start that had nothing to restore, unless the repository has other backups.
+func isLossAccepted(s v1.Status) bool {
+	return live.Find(s.Conditions, string(finding.DataRestored)).Reason == string(finding.LossAccepted)
+}
+
+// briefRestore is silent about an accepted loss, and about a first start that had nothing to restore, unless the repository has other backups.
 func (p printer) briefRestore(s v1.Status) {
 	last, condition := s.Restore, live.Find(s.Conditions, string(finding.DataRestored))
-	if last == nil || last.Phase == string(chroma.RestoreStartedEmpty) && !finding.AdvisesCommand.In(condition.Message) {
+	if last == nil || isLossAccepted(s) || last.Phase == string(chroma.RestoreStartedEmpty) && !finding.AdvisesCommand.In(condition.Message) {
 		return
 	}
 	if !fine(condition) { // The condition says what is missing.

@@ -9,6 +9,7 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/feature/backup"
+	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
 // An Origin says whether the spec of an object may start a restore.
@@ -133,6 +134,9 @@ func (r Restore) accept(subject Subject) Restore {
 	switch isNew := before.Data == chroma.DataNew; {
 	case err != nil:
 		return r.enter(chroma.RestoreRefused, "The annotation "+chroma.AnnotationRestore+" is invalid: "+err.Error())
+	case request.Cancel && before.EmptiedPVC != "" && before.Phase == chroma.RestoreFilling && !before.AwaitsServer():
+		// The message must remember this, because emptiedPVC ends when the server is ready.
+		return r.release(chroma.RestoreCancelled, string(finding.AcceptsLoss))
 	case request.Cancel:
 		return r.release(chroma.RestoreCancelled, "")
 	case request.LostPVC != "", request.Replace, isNew && before.Phase == chroma.RestoreFilling:

@@ -34,6 +34,8 @@ func (r Restore) finding(in feature.Input, target Target, obstacle finding.Findi
 		return finding.Finding{Reason: finding.RestoreBlocked, Detail: obstacle.With(in.Facts).Text()}
 	case s.Runs():
 		return finding.First(obstacle, r.podFinding())
+	case s.Phase == chroma.RestoreCancelled && finding.AcceptsLoss.Begins(s.Message):
+		return finding.New(finding.LossAccepted, nil)
 	}
 	reason, isWhole := map[chroma.RestorePhase]finding.Reason{
 		chroma.RestoreSucceeded: finding.Restored, chroma.RestoreStartedEmpty: finding.StartedEmpty,

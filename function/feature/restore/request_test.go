@@ -8,6 +8,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/feature"
+	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
 const valid = `{"id":"next","of":"apps/demo","snapshot":"latest","repositorySecret":"repository"`
@@ -53,6 +55,24 @@ func TestRequests(t *testing.T) {
 		}
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Errorf("%s: -want, +got:\n%s", request, diff)
+		}
+	}
+}
+
+func TestCancellationOfEmptiedVolumeAcceptsLoss(t *testing.T) {
+	for name, tc := range map[string]struct {
+		before chroma.RestoreStatus
+		want   finding.Reason
+	}{
+		"Emptied":   {chroma.RestoreStatus{Phase: chroma.RestoreFilling, EmptiedPVC: "pvc"}, finding.LossAccepted},
+		"Refilled":  {chroma.RestoreStatus{Phase: chroma.RestoreFilling, EmptiedPVC: "pvc", Message: "Restored."}, finding.RestoreCancelled},
+		"HalfFull":  {chroma.RestoreStatus{Phase: chroma.RestoreWriting, EmptiedPVC: "pvc"}, finding.RestoreCancelled},
+		"NewVolume": {chroma.RestoreStatus{Phase: chroma.RestoreFilling}, finding.RestoreCancelled},
+	} {
+		tc.before.ID, tc.before.Data = "last", chroma.DataNew
+		after := Restore{status: *begun(t, &tc.before, `{"id":"next","cancel":true}`).Status}
+		if diff := cmp.Diff(tc.want, after.finding(feature.Input{}, Target{}, finding.Finding{}).Reason); diff != "" {
+			t.Errorf("%s: -want, +got:\n%s", name, diff)
 		}
 	}
 }

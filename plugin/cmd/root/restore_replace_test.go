@@ -448,7 +448,18 @@ func TestAdviceAcceptsEmptiedVolume(t *testing.T) {
 	r.do("volume accept demo --yes", exit.Refused, "has lost its data", "--new")
 	r.do(advice+" --yes", exit.Fine, "mount it instead")
 	r.Advance(2 * time.Minute)
-	r.run("status demo", exit.Fine, "")
+	for line, want := range map[string]map[string]int{
+		"status demo":           {"given up": 0, "Restore": 0},
+		"status demo --verbose": {"given up": 0, "Cancelled": 0, "Loss accepted": 1},
+	} {
+		shown, got := r.Command(strings.Fields(line+" -n default")...), map[string]int{}
+		for text := range want {
+			got[text] = strings.Count(shown.Out, text)
+		}
+		if diff := cmp.Diff(want, got); diff != "" || shown.Code != exit.Fine {
+			t.Errorf("%s: -want, +got:\n%s\n%s", line, diff, shown)
+		}
+	}
 	r.do(advice+" --yes", exit.Refused, "it is not lost")
 }
 

@@ -25,6 +25,7 @@ func unseen() map[finding.Reason]string {
 		finding.RestoreIncomplete:        "it takes a restore through the API, which restore_into_test.go shows",
 		finding.RestoreRefused:           "it takes a restore through the API, and is tested in test/scenarios/backups",
 		finding.RestoreCancelled:         "it takes a restore through the API, like RestoreRefused",
+		finding.LossAccepted:             "it takes a command, which TestAdviceAcceptsEmptiedVolume runs",
 		finding.KeptData:                 "it is good news like StartedEmpty, and is tested in test/scenarios",
 		finding.BackupOverdue:            "it takes more than the hour of a scenario, and is tested in function/decider/singlenode",
 		finding.BackupInvalid:            "the API server refuses such a spec, so it is tested in function/composition",
