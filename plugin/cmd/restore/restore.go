@@ -53,6 +53,8 @@ As a new Chroma: --name creates a single node, which is never more open than the
 the namespace, the new Chroma gets its settings, except for spec.service and spec.backup. Both accept the tokens in
 tokensSecret. The restore then has the ServiceAccount, the labels and the annotations of its backups. Otherwise the new
 Chroma gets tokens of its own. It always has a memory limit. --dry-run=client prints its manifest.
+The Secret of the repository must be in the namespace of the new Chroma. Without --secret, it has the same name as that
+of the original, or NAME-backup if the command cannot read the original.
 --image chooses another version. A version alone keeps the repository of the image.
 
 To a second: with --at, the new volume gets the records as they were at the end of that second. If the time is newer
@@ -120,7 +122,7 @@ func (o *options) addFlags(command *cobra.Command) {
 	flags.StringVar(&o.into, "into", "", "`name` of an existing Chroma, or vor/NAME")
 	flags.StringVar(&o.of, "of", "", "`object` of the backup, as [NAMESPACE/]NAME")
 	flags.StringVar(&o.at, "at", "", "`time` to go back to, or how long ago, like 10m")
-	flags.StringVar(&o.secret, "secret", "", "`Secret` of the repository (default NAME-backup)")
+	flags.StringVar(&o.secret, "secret", "", "`Secret` of the repository (default: as in spec.backup)")
 	flags.StringVar(&o.account, "service-account", "", "`name` of the ServiceAccount for the restore")
 	flags.StringVar(&o.size, "size", "", "`size` of the new volume, like 10Gi")
 	flags.StringVar(&o.image, "image", "", "`image` of the new Chroma, or only its version")
@@ -214,10 +216,10 @@ func (o *options) decide(ctx context.Context, snapshot string) (change.Action, e
 			return change.Action{}, err
 		}
 		of, object.Object["spec"] = from+"/"+name, singleNodeLike(original)
-		o.secret = cmp.Or(o.secret, live.Text(original, "spec", "backup", "repositorySecret", "name"))
 		source = identityOf(original)
 	}
-	source["repositorySecret"], source["of"], source["snapshot"] = map[string]any{"name": cmp.Or(o.secret, chroma.BackupName(name))}, of, snapshot
+	secret := cmp.Or(o.secret, live.Text(original, "spec", "backup", "repositorySecret", "name"), chroma.BackupName(name))
+	source["repositorySecret"], source["of"], source["snapshot"] = map[string]any{"name": secret}, of, snapshot
 	if o.account != "" {
 		source["serviceAccountName"] = o.account
 	}
@@ -241,7 +243,17 @@ func (o *options) decide(ctx context.Context, snapshot string) (change.Action, e
 	o.awaitSource(ctx, &action)
 	action.Notes = append(action.Notes, stepsNotes(near, snapshot)...)
 	action.Notes = append(action.Notes, access.notes(object, original)...)
+	action.Notes = append(action.Notes, o.secretNotes(ctx, namespace, secret)...)
 	return action, nil
+}
+
+// secretNotes say that the Secret of the repository is missing. A user who may not read Secrets gets no note, because it could be a false alarm.
+func (o *options) secretNotes(ctx context.Context, namespace, secret string) []string {
+	if found, err := o.Cluster.Find(ctx, cluster.Secret(), namespace, secret); found != nil || err != nil {
+		return nil
+	}
+	return []string{fmt.Sprintf("Secret %s of spec.storage.source.backup.repositorySecret does not exist in namespace %s, so the new Chroma waits for it. "+
+		"Create the Secret, or name another one with --secret", secret, namespace)}
 }
 
 // checkName refuses the name of a Chroma or a PVC that exists.

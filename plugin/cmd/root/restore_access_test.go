@@ -102,6 +102,41 @@ func TestRestoredChromaIsNeverMoreOpen(t *testing.T) {
 	}
 }
 
+func TestRestoredChromaUsesSecretOfOriginal(t *testing.T) {
+	const near, far = "--of demo -n default", "--of default/demo -n staging"
+	type result struct {
+		Secret    string
+		IsMissing bool
+	}
+	for name, tc := range map[string]struct {
+		args, secretIn string
+		fault          fixture.Fault
+		want           result
+	}{
+		"SameNamespace":      {args: near, secretIn: "default", want: result{Secret: "bk"}},
+		"OtherNamespace":     {args: far, secretIn: "staging", want: result{Secret: "bk"}},
+		"OnlyBesideOriginal": {args: far, secretIn: "default", want: result{Secret: "bk", IsMissing: true}},
+		"Flag":               {args: far + " --secret own", secretIn: "staging", want: result{Secret: "own", IsMissing: true}},
+		"UnreadableSecret":   {args: far, secretIn: "default", fault: fixture.Forbid("/secrets/"), want: result{Secret: "bk"}},
+		"UnreadableOriginal": {args: far, secretIn: "staging", fault: fixture.Forbid("/namespaces/default/"), want: result{Secret: "demo-backup", IsMissing: true}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			server := fixture.Serve(t, fixture.Load(t, "backup")...)
+			setField("Chroma", "demo", "bk", "spec", "backup", "repositorySecret", "name")(server)
+			server.Add(parsed(`{apiVersion: v1, kind: Secret, metadata: {name: bk, namespace: ` + tc.secretIn + `}}`))
+			server.Fault = tc.fault
+			got, printed := fixture.Run(t, server, "", strings.Fields("restore latest --name past --dry-run=client "+tc.args)...), &unstructured.Unstructured{}
+			must(t, yaml.Unmarshal([]byte(got.Out), printed))
+			found := result{
+				live.Text(printed, "spec", "storage", "source", "backup", "repositorySecret", "name"), strings.Contains(got.Err, "does not exist in namespace"),
+			}
+			if diff := cmp.Diff(tc.want, found); diff != "" {
+				t.Errorf("-want, +got:\n%s\n%s", diff, got)
+			}
+		})
+	}
+}
+
 func TestRestoredChromaHasMemoryLimit(t *testing.T) {
 	backup := func(records, size int64) func(*fixture.Server) {
 		last := map[string]any{"snapshot": "7c8d", "time": "2026-01-01T00:00:00Z", "collections": int64(1), "records": records, "size": size}

@@ -225,7 +225,7 @@ func Commands() []Command {
 		{"restart", append(restarting(), like("patch", groupChroma, "chromas"), like("list", groupChroma, "chromas"))},
 		{"restore", firm(both(both(append(reading(), need("create", groupChroma, "chromas"), patch,
 			like("patch", groupVald, "valdoperatorreleases"), like("get", "", "persistentvolumes"), like("list", "", "nodes"),
-			like("patch", "", "persistentvolumes"), like("delete", "", "persistentvolumeclaims"), forward(),
+			like("patch", "", "persistentvolumes"), like("delete", "", "persistentvolumeclaims"), forward(), like("get", "", "secrets"),
 		), transferring()), release()), getPVCs)},
 		{"status", both(append(view(), forward(), like("get", "", "secrets"), like("get", "", "pods/proxy"), like("get", "", "pods/log"),
 			like("list", groupChroma, "chromas"), like("list", groupVald, "valdoperatorreleases"), like("list", "networking.k8s.io", "networkpolicies")), parts())},
