@@ -7,9 +7,12 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
 	"github.com/function-chroma/function-chroma/internal/cluster"
+	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/token"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 )
@@ -85,4 +88,18 @@ func (v *View) InvalidClients() []v1.Client {
 		}
 	}
 	return out
+}
+
+// ClientsProblem is the message of the condition ClientsReady if a user must act. Empty: the Secrets are written, or will be soon.
+func (v *View) ClientsProblem() string {
+	condition := ConditionOf(v.Reported(), string(finding.ClientsReady))
+	if condition.Status != "False" || finding.Lookup(finding.Reason(condition.Reason)).Level != finding.Problem {
+		return ""
+	}
+	return condition.Message
+}
+
+// IsSecretOfClient says whether the function has composed a Secret for an entry of spec.access.clients. The Secret can be nil.
+func IsSecretOfClient(secret *unstructured.Unstructured, client string) bool {
+	return Text(secret, "metadata", "annotations", "crossplane.io/composition-resource-name") == chroma.RoleClientPrefix+client
 }

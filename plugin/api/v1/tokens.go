@@ -44,7 +44,7 @@ type Client struct {
 	Database string `json:"database,omitempty"`
 	// Whether the client cannot change anything.
 	ReadOnly bool `json:"readOnly"`
-	// Why the agent ignores this entry. Missing if the entry is valid.
+	// Why the agent ignores this entry, or why the Secret of a listed client lacks its token. Missing if there is no problem.
 	Problem string `json:"problem,omitempty"`
 	// Whether the last applied manifest of the Secret lacks this key. Missing if it has the key, or there is no manifest.
 	NotInManifest bool `json:"notInManifest,omitempty"`

@@ -59,6 +59,7 @@ lacks a permission, reconciliation hangs silently. If Crossplane has not applied
 
 The command fails for a full volume, a reached ceiling or a recent kill, which the condition CapacityAvailable reports.
 It also fails while the agent refuses all writes, for example after an error of the disk.
+It fails if the function cannot write a Secret for spec.access.clients.
 It says who can connect, but cannot tell whether the network of the cluster enforces NetworkPolicies.
 
 For a running single-node server, the command creates a collection, writes to it and deletes it. The readiness probe does

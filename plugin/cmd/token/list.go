@@ -1,6 +1,7 @@
 package token
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -26,7 +27,8 @@ func newList(f factory.Factory) *cobra.Command {
 		Long: `List the clients of a Chroma, with the tenant and the database that each can use. A star means all. The output never has a token.
 With spec.access.clients, the list also has system.admin, whose token the Jobs and the plugin use.
 
-The agent ignores an invalid entry of a Secret. The column PROBLEM then says what to correct.
+The agent ignores an invalid entry of a Secret. The column PROBLEM then says what to correct. It also shows a client
+of spec.access.clients whose Secret the function cannot write.
 
 If the manifest of a Secret lacks a client, the column IN-MANIFEST says so. The token of that client still works. Either
 token create has added it, or it was removed from stringData, which leaves the key in the Secret.`,
@@ -51,6 +53,10 @@ func list(ctx context.Context, f factory.Factory, argument, output string) error
 	for _, note := range k.otherSecrets() {
 		fmt.Fprintln(f.Streams.ErrOut, "note: "+note)
 	}
+	problem := v.ClientsProblem()
+	if problem != "" {
+		fmt.Fprintln(f.Streams.ErrOut, "note: "+problem)
+	}
 	document := v1.TokenList{Header: v1.HeaderOf(v1.KindTokenList), Namespace: v.Namespace(), Name: v.Name()}
 	document.Items, err = k.describe(ctx)
 	if err != nil {
@@ -59,11 +65,13 @@ func list(ctx context.Context, f factory.Factory, argument, output string) error
 	switch {
 	case output != "":
 		return terminal.Document(f.Streams.Out, output, document)
+	case len(k.clients) == 0 && problem != "": // The note has the fix.
+		return nil
 	case len(k.clients) == 0:
 		_, err := fmt.Fprintf(f.Streams.ErrOut, "There are no tokens. To create one: %s admin\n", k.command("token create"))
 		return err
 	}
-	if err := terminal.Table(f.Streams.Out, rowsOf(document.Items)); err != nil {
+	if err := terminal.Table(f.Streams.Out, k.rowsOf(document.Items)); err != nil {
 		return err
 	}
 	if at := slices.IndexFunc(document.Items, isNotInManifest); at >= 0 {
@@ -81,6 +89,7 @@ func (k keyring) describe(ctx context.Context) ([]v1.Client, error) {
 		if client.Issued {
 			if client.Name != token.KeyAdministrator {
 				item.Secret = chroma.ClientSecretName(k.view.Name(), client.Name)
+				item.Problem = cmp.Or(item.Problem, k.secretProblem(ctx, client.Name, item.Secret))
 			}
 			items = append(items, item)
 			continue
@@ -98,14 +107,29 @@ func (k keyring) describe(ctx context.Context) ([]v1.Client, error) {
 	return items, nil
 }
 
+// secretProblem says why the Secret of a listed client lacks its token. It reads the Secret, because the condition names only the first one.
+func (k keyring) secretProblem(ctx context.Context, client, name string) string {
+	if k.view.ClientsProblem() == "" {
+		return ""
+	}
+	switch secret, err := k.cluster.Find(ctx, cluster.Secret(), k.view.Namespace(), name); {
+	case err != nil, live.IsSecretOfClient(secret, client):
+		return ""
+	case secret == nil:
+		return "the Secret does not exist"
+	}
+	return "the function did not create this Secret: delete it, or rename the client"
+}
+
 func isNotInManifest(client v1.Client) bool { return client.NotInManifest }
 
-func rowsOf(clients []v1.Client) [][]terminal.Cell {
+// rowsOf the result of describe.
+func (k keyring) rowsOf(clients []v1.Client) [][]terminal.Cell {
 	rows := [][]string{{"CLIENT", "TENANT", "DATABASE", "READ-ONLY", "SECRET"}}
-	for _, client := range clients {
+	for i, client := range clients {
 		row := []string{client.Name, nameOrAll(client.Tenant), nameOrAll(client.Database), "no", client.Secret}
 		switch {
-		case client.Problem != "": // It opens nothing.
+		case k.clients[i].Problem != "": // It opens nothing.
 			row = []string{client.Name, "-", "-", "-", client.Secret}
 		case client.ReadOnly:
 			row[3] = "yes"
