@@ -4,7 +4,6 @@ package portforward
 import (
 	"context"
 	"fmt"
-	"strings"
 
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -12,7 +11,6 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/decider/distributed/chart"
 	"github.com/function-chroma/function-chroma/internal/cluster"
-	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/valdclient"
 	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/live"
@@ -75,7 +73,7 @@ func (o *options) run(ctx context.Context, argument string) error {
 	}
 	o.warnOfRestore(object, fmt.Sprintf("kubectl chroma status %s -n %s", object.GetName(), object.GetNamespace()))
 	if access := live.AccessOf(pod); access.RequiresTokens() || access.TLS {
-		o.explain(ctx, client, pod, access)
+		o.explain(ctx, client, object, pod, access)
 	}
 	return o.forward(ctx, client, pod, serverPort)
 }
@@ -110,18 +108,13 @@ func (o *options) forward(ctx context.Context, client *cluster.Client, pod *unst
 }
 
 // explain how to connect to a server with access control.
-func (o *options) explain(ctx context.Context, client *cluster.Client, pod *unstructured.Unstructured, access live.Access) {
+func (o *options) explain(ctx context.Context, client *cluster.Client, object, pod *unstructured.Unstructured, access live.Access) {
 	out := o.factory.Streams.ErrOut
 	if access.RequiresTokens() {
-		fmt.Fprintf(out, "Connect with %s, and send a token of Secret %s.", access.Scheme(), access.Administrators())
+		fmt.Fprintf(out, "Connect with %s, and send %s\n", access.Scheme(), adviseToken(ctx, client, object, pod))
 	} else {
-		fmt.Fprintf(out, "Connect with %s.", access.Scheme())
+		fmt.Fprintf(out, "Connect with %s.\n", access.Scheme())
 	}
-	if key, _, err := live.Token(ctx, client, pod); err == nil {
-		path := finding.Quote("jsonpath={.data." + strings.ReplaceAll(key, ".", `\.`) + "}")
-		fmt.Fprintf(out, " To read the token of %s:\n  kubectl get secret %s -n %s -o %s | base64 -d", key, access.Administrators(), pod.GetNamespace(), path)
-	}
-	fmt.Fprintln(out)
 	if access.TLS {
 		service := chroma.ServiceName(pod.GetLabels()[chroma.LabelChroma])
 		if pod.GetLabels()[chart.LabelApp] == chart.FrontendWorkload {

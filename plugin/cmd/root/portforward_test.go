@@ -128,6 +128,42 @@ func TestAccess(t *testing.T) {
 	}
 }
 
+func TestForwardPrefersListedClient(t *testing.T) {
+	const send, limited = "Connect with http, and send the token of Secret demo-client-", " It has the limits of its entry in spec.access.clients."
+	read := func(client string) string {
+		return fmt.Sprintf(" To read the token of %s:\n  kubectl get secret demo-client-%[1]s -n default -o 'jsonpath={.data.CHROMA_TOKEN}' | base64 -d\n", client)
+	}
+	shop, report := map[string]any{"name": "shop", "tenant": "acme"}, map[string]any{"name": "report"}
+	for name, tc := range map[string]struct {
+		state   string
+		clients []any
+		fault   fixture.Fault
+		want    string
+	}{
+		"WithoutLimits": {state: "clients", clients: []any{shop, report}, want: send + "report." + read("report")},
+		"Limited":       {state: "clients", clients: []any{shop}, want: send + "shop." + limited + read("shop")},
+		"Forbidden":     {state: "clients", clients: []any{report}, fault: fixture.Forbid("/secrets/"), want: send + "report.\n"},
+		"Taken": {
+			state: "client-secret-taken", clients: []any{shop},
+			want: "Connect with http, and send a token of Secret demo-issued-tokens. To read the token of system.admin:\n" +
+				"  kubectl get secret demo-issued-tokens -n default -o 'jsonpath={.data.system\\.admin}' | base64 -d\n",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			server := fixture.Serve(t, fixture.Load(t, tc.state)...)
+			setField("Chroma", "demo", tc.clients, "spec", "access", "clients")(server)
+			server.RealTime = true
+			server.Fault = func(w http.ResponseWriter, r *http.Request) bool {
+				return refuse(w, r) || tc.fault != nil && tc.fault(w, r)
+			}
+			text, _, _ := strings.Cut(fixture.Run(t, server, "", "port-forward", "demo", "-n", "default", "--port", "0").Err, "error: ")
+			if diff := cmp.Diff(tc.want, text); diff != "" {
+				t.Errorf("-want, +got:\n%s", diff)
+			}
+		})
+	}
+}
+
 func mountCertificate(objects []*unstructured.Unstructured) {
 	for _, object := range objects {
 		if volumes, _, _ := unstructured.NestedSlice(object.Object, "spec", "volumes"); object.GetKind() == "Pod" {
