@@ -3,9 +3,14 @@
 package e2e
 
 import (
+	"fmt"
 	"maps"
+	"slices"
 	"strings"
+	"syscall"
 	"testing"
+
+	"github.com/google/go-cmp/cmp"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/decider/vald/values"
@@ -31,6 +36,50 @@ func TestDisasterWithKills(t *testing.T) {
 	c := newSingleNodeVictim(t, "7072", 2, map[string]any{"gateway": map[string]any{"replicas": 1}})
 	c.firstDay()
 	c.worstDay(c.waitForRepository, c.killAll)
+}
+
+// TestMarkOutlastsChroma deletes a single node during its restore. Without the mark, the next Chroma would take the retained PVC for its data.
+func TestMarkOutlastsChroma(t *testing.T) {
+	c := newSingleNodeVictim(t, "7066", 2, nil)
+	// An owner that is gone stays in this list until the garbage collector has decided about the mark.
+	waitOwners := func(want ...string) {
+		t.Helper()
+		c.wait(fmt.Sprint("a mark with the owners ", want), patience, eachSecond(func() (string, bool) {
+			owners := c.kubectl("get", "configmap", chroma.RestoreMarkName("demo"), "--ignore-not-found", "-o", "jsonpath={.metadata.ownerReferences[*].kind}")
+			return owners, slices.Equal(want, slices.Sorted(strings.FieldsSeq(owners)))
+		}))
+	}
+	c.firstDay()
+	c.loseNamespace()
+	c.applyFiles()
+	agent := c.pauseRestore(0)
+	c.isUnfinished()
+	waitOwners("Chroma", "PersistentVolumeClaim")
+	pvc := c.pvc("demo").UID
+
+	c.kubectl("delete", "chroma", "demo", "--wait=false")
+	c.waitState("the deletion of the Pod", patience, eachSecond(func() (string, bool) {
+		deleted := c.kubectl("get", "pod", chroma.PodName("demo"), "-o", "jsonpath={.metadata.deletionTimestamp}")
+		return "the Pod stays", deleted != ""
+	}))
+	_ = syscall.Kill(agent, syscall.SIGKILL) // A paused agent would use the whole grace period.
+	c.waitState("no Chroma and no Pod", restorePatience, eachSecond(func() (string, bool) {
+		left := c.kubectl("get", "chroma/demo", "pod/"+chroma.PodName("demo"), "--ignore-not-found", "-o", "name")
+		return left, left == ""
+	}))
+	waitOwners("PersistentVolumeClaim")
+	if seen, is := c.isHalfFilled(); !is {
+		t.Fatalf("want a half-filled volume, got %s", seen)
+	}
+
+	c.comesBack(c.applyFiles)
+	if diff := cmp.Diff(pvc, c.pvc("demo").UID); diff != "" {
+		t.Errorf("the PVC: -before, +after:\n%s", diff)
+	}
+	c.wait("no mark", patience, eachSecond(func() (string, bool) {
+		left := c.kubectl("get", "configmap", chroma.RestoreMarkName("demo"), "--ignore-not-found", "-o", "name")
+		return left, left == ""
+	}))
 }
 
 func TestDisasterOfVecturaDB(t *testing.T) {
