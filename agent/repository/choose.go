@@ -31,7 +31,7 @@ func (r Repository) Choose(ctx context.Context, choice catalog.Choice) (Chosen, 
 func (r Repository) ChooseOwn(ctx context.Context, choice catalog.Choice) (Chosen, error) {
 	all, err := r.listOwn(ctx, choice.Of)
 	if err != nil {
-		return Chosen{}, err
+		return Chosen{}, fmt.Errorf("cannot tell whether there is a backup of %s: %w", choice.Of, err)
 	}
 	chosen, err := all.ChooseOwn(choice)
 	return Chosen{Backup: chosen, Warnings: all.Warnings(chosen)}, err

@@ -34,7 +34,7 @@ func (c Client) create(ctx context.Context, creator string) error {
 	var delay time.Duration
 	_, err := c.asCreator(creator).run(ctx, "init")
 	if err == nil {
-		delay = 2 * time.Since(began) // The others need about as long.
+		delay = watchOf(ctx).waitForOthers(time.Since(began))
 	} else if !strings.Contains(causeOf(err), " already ") { // It has a master key, or a configuration.
 		return err
 	}
@@ -55,6 +55,16 @@ func (c Client) create(ctx context.Context, creator string) error {
 		}
 	}
 	return err
+}
+
+// waitForOthers returns how long other creators can need: about as long as this one. But the retries for a failing store count too,
+// and a watch ends those of the others after its patience.
+func (w watch) waitForOthers(took time.Duration) time.Duration {
+	if w.log == nil {
+		return 2 * took
+	}
+	fmt.Fprintln(w.log, "Created the repository. Waiting briefly, because another Chroma can be creating it too.")
+	return min(2*took, w.patience)
 }
 
 // FinishCreation gives the key of a creator the real password.

@@ -31,6 +31,8 @@ type Failure struct {
 	original string
 	// undeleted is the store's answer to a deletion that it has refused.
 	undeleted string
+	// outlasted says that a request has failed for longer than WithWatch allows.
+	outlasted bool
 }
 
 // bringBackOrReplace is the fix for a repository that no password opens.
@@ -104,6 +106,13 @@ func LacksBucket(err error) bool { return missingBucket.MatchString(causeOf(err)
 // DoesNotOpen says whether the store answers, but has no repository that the Secret opens. No backup restores then.
 func DoesNotOpen(err error) bool {
 	return LacksBucket(err) || LacksConfig(err) || IsWrongPassword(err) || damagedKey.MatchString(causeOf(err))
+}
+
+// IsFaultOfStore says whether WithWatch has stopped restic for a cause that no change of the Secret would fix, like an internal error.
+func IsFaultOfStore(err error) bool {
+	failure, ok := errors.AsType[*Failure](err)
+	return ok && failure.outlasted && !refusal.MatchString(failure.original) && !unreachable.MatchString(failure.original) &&
+		!strings.Contains(failure.original, "timeout")
 }
 
 // IsArchived says whether the store has moved a file to an archive. The file is not damaged, and must stay.

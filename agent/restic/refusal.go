@@ -3,6 +3,7 @@ package restic
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"regexp"
 	"strings"
 	"time"
@@ -41,6 +42,14 @@ type problems struct {
 	connectBy time.Time
 	// hopeless is the cause for which restic was stopped. Empty: it was not.
 	hopeless string
+
+	watch watch
+	// environment has the credentials that the log must not show.
+	environment []string
+	// failingSince has the time of the first failure, by request.
+	failingSince map[string]time.Time
+	// outlasted says that restic was stopped because the watch had no patience left.
+	outlasted bool
 }
 
 func (p *problems) Write(part []byte) (int, error) {
@@ -59,11 +68,32 @@ func (p *problems) Write(part []byte) (int, error) {
 			text = string(p.all[p.report:p.judged])
 		}
 		repeated := retried.FindStringSubmatch(inOneLine(text))
-		if repeated != nil && p.isHopeless(repeated[1], repeated[2], withoutAddresses(repeated[3])) {
-			p.hopeless = repeated[3]
+		if repeated == nil {
+			continue
+		}
+		request, pause, cause := repeated[1], repeated[2], repeated[3]
+		p.outlasted = p.outlasts(request, pause, cause) || p.outlasted
+		if p.isHopeless(request, pause, withoutAddresses(cause)) || p.outlasted {
+			p.hopeless = cause
 			p.giveUp()
 		}
 	}
+}
+
+// outlasts logs the first failure of a request, and says whether the next retry would come too late for the watch.
+func (p *problems) outlasts(request, pause, cause string) bool {
+	if p.watch.log == nil {
+		return false
+	}
+	if p.failingSince[request].IsZero() {
+		p.failingSince[request] = time.Now()
+		fmt.Fprintln(p.watch.log, "A request to the store has failed, and is repeated: "+withoutCredentials(cause, p.environment))
+	}
+	if strings.HasPrefix(request, "Save(<config") { // The key is saved already, and no later attempt could create the repository.
+		return false
+	}
+	delay, _ := time.ParseDuration(pause)
+	return time.Since(p.failingSince[request])+delay > p.watch.patience
 }
 
 // isHopeless counts a failed request, which restic would repeat after a pause.

@@ -42,6 +42,25 @@ func WithConnectTimeout(ctx context.Context, timeout time.Duration) context.Cont
 	return context.WithValue(ctx, connectDeadlineKey{}, time.Now().Add(timeout))
 }
 
+type watchKey struct{}
+
+// A watch is for a user who waits for restic. The zero value changes nothing.
+type watch struct {
+	patience time.Duration
+	log      io.Writer
+}
+
+// WithWatch is WithConnectTimeout for a user who waits. It also logs why restic repeats a request, and stops restic when one request has
+// failed for that time, whatever the cause. restic itself would go on for 15 minutes, with pauses of a minute.
+func WithWatch(ctx context.Context, patience time.Duration, log io.Writer) context.Context {
+	return context.WithValue(WithConnectTimeout(ctx, patience), watchKey{}, watch{patience: patience, log: log})
+}
+
+func watchOf(ctx context.Context) watch {
+	found, _ := ctx.Value(watchKey{}).(watch)
+	return found
+}
+
 // run restic, and return its output.
 func (c Client) run(ctx context.Context, arguments ...string) ([]byte, error) {
 	output := &bytes.Buffer{}
@@ -58,7 +77,10 @@ func (c Client) stream(ctx context.Context, folder string, output io.Writer, arg
 	ctx, giveUp := context.WithCancel(ctx)
 	defer giveUp()
 	connectBy, _ := ctx.Value(connectDeadlineKey{}).(time.Time)
-	problems := &problems{giveUp: giveUp, connectBy: connectBy, refusals: map[string]int{}}
+	problems := &problems{
+		giveUp: giveUp, connectBy: connectBy, refusals: map[string]int{},
+		watch: watchOf(ctx), environment: environment, failingSince: map[string]time.Time{},
+	}
 	leftLock := c.leftLock()
 	if leftLock != "" { // That lock never ends.
 		arguments = append(slices.Clip(arguments), "--retry-lock=0")
@@ -93,6 +115,6 @@ func (c Client) stream(ctx context.Context, folder string, output io.Writer, arg
 	}
 	return &Failure{
 		Command: arguments[0], Code: ended.ExitCode(), Message: withoutCredentials(text, environment),
-		original: withoutAddresses(text), undeleted: refused.cause,
+		original: withoutAddresses(text), undeleted: refused.cause, outlasted: problems.outlasted,
 	}
 }

@@ -51,13 +51,14 @@ func SingleNode() []Entry {
 		waiting(PodFailed, on(ServerReady), "Pod <pod> failed and will be replaced."),
 		good(Hibernated, on(ServerReady), "The server is stopped, because spec.hibernate is true. Its data is kept.",
 			do("To start the server", "kubectl chroma wake <name> -n <namespace>")),
-		waiting(Restoring, on(ServerReady), "The backup is being restored into the new volume.",
+		waiting(Restoring, on(ServerReady), "The agent prepares the new volume.",
 			do("To follow it", "kubectl logs <pod> -n <namespace> -c restore -f")),
-		problem(RestoreFailed, on(ServerReady), "The backup was not restored:",
+		problem(RestoreFailed, on(ServerReady), "No backup was restored:",
 			advise("If the Secret of the repository is wrong, correct it.").
 				then(do("To restore another backup", "kubectl chroma restore ID --into <name> -n <namespace>"))).
-			because("Kubernetes repeats the restore from its beginning. The server starts only after a successful restore."),
-		problem(RestoreNeedsAgent, on(ServerReady), "The backup cannot be restored, because the agent cannot run. The server does not start without its data.",
+			because("Kubernetes repeats the restore from its beginning, after a pause that grows to five minutes. To end the pause, delete the Pod. " +
+				"The server starts only after a successful restore, or when a new Chroma has found that it has no backup."),
+		problem(RestoreNeedsAgent, on(ServerReady), "No backup can be restored, because the agent cannot run. The server does not start without its data.",
 			advise(enableAgent).unless(SeeksBackup),
 			advise(enableAgent).then(patch("To start without looking for a backup instead", `{"backup":{"restoreOnCreate":false}}`)).when(SeeksBackup)),
 		problem(AccessNeedsAgent, on(ServerReady, UpgradeBlocked), "spec.access needs the agent, which checks the tokens. The agent cannot run.",

@@ -100,6 +100,9 @@ func TestOnCreateStartsEmptyOnlyOnProof(t *testing.T) {
 		"LostConfig":     {snapshots: []string{own}, remove: []string{"config"}, code: 1, want: "config is missing"},
 		"LostKeys":       {snapshots: []string{own}, remove: []string{"config", "keys"}, code: 1, want: "config is missing"},
 		"Incomplete":     {snapshots: []string{incomplete}, code: 1, want: "only incomplete"},
+		"InternalError": {
+			variable: at + "s3:" + answering(500) + " TMPDIR=" + t.TempDir(), code: 1, want: "cannot tell whether there is a backup of apps/demo: restic list",
+		},
 		"PasswordInMessage": {
 			variable: at + "s3:http://" + s.address + "/third/demo SYSDB_PASSWORD=exist", want: none,
 		},

@@ -59,7 +59,17 @@ func (r Restore) download(ctx context.Context, known *state.Restore, folder stri
 		return err
 	}
 	repo := r.Open(os.TempDir())
-	chosen, err := r.chooseOnce(ctx, repo, known.Snapshot)
+	var chosen repository.Chosen
+	look := func() (err error) {
+		chosen, err = r.chooseOnce(restic.WithWatch(ctx, repository.ConnectTimeout, out), repo, known.Snapshot)
+		return err
+	}
+	if r.OnCreate {
+		fmt.Fprintf(out, "Looking for a backup of %s. If the store does not answer at all, this fails after two minutes.\n", r.Of)
+		err = outlastStore(ctx, os.TempDir(), look, restic.IsFaultOfStore)
+	} else {
+		err = look()
+	}
 	if none, proven := errors.AsType[*catalog.NoBackupError](err); proven {
 		known.Restore = foundNoBackup(none, "--replace")
 		return nil
@@ -86,7 +96,6 @@ func (r Restore) download(ctx context.Context, known *state.Restore, folder stri
 func (r Restore) chooseOnce(
 	ctx context.Context, repo repository.Repository, earlier string,
 ) (repository.Chosen, error) {
-	ctx = restic.WithConnectTimeout(ctx, repository.ConnectTimeout)
 	if earlier != "" && r.Snapshot == catalog.Latest {
 		same, err := repo.Choose(ctx, r.choice(earlier))
 		if !errors.Is(err, catalog.ErrNoChoice) {

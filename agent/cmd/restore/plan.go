@@ -32,7 +32,7 @@ func (i Import) plan(ctx context.Context, to transfer.Target, out io.Writer) (re
 	if err != nil {
 		return report.Restore{}, err
 	}
-	chosen, err := i.choose(restic.WithConnectTimeout(ctx, repository.ConnectTimeout), repo)
+	chosen, err := i.choose(restic.WithWatch(ctx, repository.ConnectTimeout, out), repo)
 	if none, proven := errors.AsType[*catalog.NoBackupError](err); proven {
 		return foundNoBackup(none), nil
 	}

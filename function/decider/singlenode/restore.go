@@ -65,6 +65,9 @@ func (w world) withRestore() world {
 		return w
 	}
 	if w.filling.replacesPod = seen.PodID != w.filling.work.PodID; !w.filling.replacesPod {
+		if progress.Reason == finding.Restoring {
+			progress.Detail = w.restore.Activity()
+		}
 		w.filling.progress = w.restore.WithChoices(w.unlessRestoreCannotWrite(w.unlessVolumeGrows(progress)))
 	}
 	w.filling.identity = identityFor(*w.filling.work, w.chroma.Spec)

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -40,6 +41,38 @@ func TestFailedRestore(t *testing.T) {
 			w.reread()
 			if got, trouble := w.filling.progress.Reason, w.agentTrouble(); got != tc.want || trouble != "" != tc.trouble {
 				t.Errorf("\n%s\nwant %q, got %q and %q", tc.reason, tc.want, got, trouble)
+			}
+		})
+	}
+}
+
+func TestNewChromaClaimsNoBackup(t *testing.T) {
+	for name, tc := range map[string]struct {
+		podID string
+		edit  func(*world)
+		want  string
+	}{
+		"OnlyLooks": {
+			chroma.RestoreOnCreate, func(w *world) { w.restore.Backup = &chroma.Backup{RestoreIfNew: new(true)} },
+			"The agent prepares the new volume. It looks for a backup, and restores it if there is one.",
+		},
+		"Source": {
+			"", func(w *world) { w.chroma.Spec.Storage.Source = &chroma.StorageSource{} },
+			"The agent prepares the new volume. It fills the volume from the backup.",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := worldOf(nil, chroma.ChromaStatus{})
+			tc.edit(&w)
+			w.pod = observedPod(&corev1.Pod{
+				Annotations: map[string]string{chroma.AnnotationRestoreID: tc.podID},
+				Status: corev1.PodStatus{InitContainerStatuses: []corev1.ContainerStatus{{
+					Name: objects.Restore, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}},
+				}}},
+			})
+			w.reread()
+			if diff := cmp.Diff(tc.want, w.filling.progress.Text()); diff != "" {
+				t.Errorf("-want, +got:\n%s", diff)
 			}
 		})
 	}

@@ -59,9 +59,17 @@ func (r Restore) fillFinding(server finding.Finding) finding.Finding {
 	case finding.RestoreNeedsAgent:
 		return finding.Finding{Reason: finding.RestoreBlocked, Detail: server.Text()}
 	case finding.Restoring:
-		return finding.Finding{Reason: finding.RestoreRunning, Detail: "It fills the new volume.", Facts: pod}
+		return finding.Finding{Reason: finding.RestoreRunning, Detail: r.Activity(), Facts: pod}
 	}
 	return finding.Finding{Reason: finding.RestoreWaiting, Detail: "It begins when the Pod of the server has started."}
+}
+
+// Activity says what the container restore does. Until it ends, only the agent knows whether a new object has a backup.
+func (r Restore) Activity() string {
+	if r.status.ID == chroma.RestoreOnCreate {
+		return "It looks for a backup, and restores it if there is one."
+	}
+	return "It fills the volume from the backup."
 }
 
 // SettlingTime is how long a Pod must run until the failure of the last one no longer describes the restore.
@@ -85,7 +93,7 @@ func (r Restore) podFinding() finding.Finding {
 	case s.Phase == chroma.RestoreWriting:
 		found.Reason, found.Detail = finding.RestoreRunning, fmt.Sprintf("It writes the backup %.8s.", s.Snapshot)
 	default:
-		found.Reason, found.Detail = finding.RestoreRunning, "It looks for the backup, and has written nothing."
+		found.Reason, found.Detail = finding.RestoreRunning, "It looks for a backup, and has written nothing."
 	}
 	return found
 }

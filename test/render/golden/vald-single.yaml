@@ -42,7 +42,7 @@ status:
     status: "True"
     type: VectorsSaved
   - lastTransitionTime: "2024-01-01T00:00:00Z"
-    message: The restore runs. It looks for the backup, and has written nothing.
+    message: The restore runs. It looks for a backup, and has written nothing.
     reason: RestoreRunning
     status: "False"
     type: DataRestored
