@@ -61,6 +61,9 @@ func (r Restore) fillFinding(server finding.Finding) finding.Finding {
 	case finding.Restoring:
 		return finding.Finding{Reason: finding.RestoreRunning, Detail: r.Activity(), Facts: pod}
 	}
+	if r.status.AwaitsServer() {
+		return finding.Finding{Reason: finding.RestoreWaiting, Detail: "It ends when the server is ready."}
+	}
 	return finding.Finding{Reason: finding.RestoreWaiting, Detail: "It begins when the Pod of the server has started."}
 }
 

@@ -77,6 +77,18 @@ func TestCancellationOfEmptiedVolumeAcceptsLoss(t *testing.T) {
 	}
 }
 
+func TestFilledVolumeWaitsOnlyForServer(t *testing.T) {
+	for message, want := range map[string]string{
+		"":                              "It begins when the Pod of the server has started.",
+		"The repository has no backup.": "It ends when the server is ready.",
+	} {
+		r := Restore{status: chroma.RestoreStatus{ID: chroma.RestoreOnCreate, Phase: chroma.RestoreFilling, Message: message}}
+		if diff := cmp.Diff(want, r.fillFinding(finding.Finding{}).Detail); diff != "" {
+			t.Errorf("%q: -want, +got:\n%s", message, diff)
+		}
+	}
+}
+
 // FuzzRequest checks that only a cancellation makes a half-filled object Ready.
 func FuzzRequest(f *testing.F) {
 	f.Add(valid + `,"existing":"Keep","choice":{"tenants":["a"]}}`)
