@@ -1,0 +1,108 @@
+package filter
+
+import (
+	"bytes"
+	"encoding/json/jsontext"
+	"errors"
+	"io"
+)
+
+// longestCondition that is corrected. A longer one has no numbers, or more than SQLite accepts.
+const longestCondition = 512 << 10
+
+// Corrected returns the body of a request with filters that a single node answers by arithmetic. All other bytes stay, also
+// those of invalid JSON. It holds only one condition in memory, so the body can have any size.
+func Corrected(body io.Reader) io.Reader { return &correcting{body: body} }
+
+// correcting looks for conditions: objects in a field "where" whose key is no operator like $and.
+type correcting struct {
+	body io.Reader
+	err  error
+	// ready can be returned, and held is the beginning of what may be a condition.
+	ready bytes.Buffer
+	held  []byte
+
+	inString, escaped bool
+	// last is the beginning of the last string. It suffices to tell "where" from other keys, however that is escaped.
+	last []byte
+	// depth counts the open objects. The others are the depths of the open filter and of the held object, or 0.
+	depth, filterDepth, heldDepth int
+}
+
+func (c *correcting) Read(part []byte) (int, error) {
+	for c.ready.Len() == 0 && c.err == nil && len(part) > 0 {
+		var n int
+		n, c.err = c.body.Read(part)
+		for _, character := range part[:n] {
+			c.see(character)
+		}
+		if errors.Is(c.err, io.EOF) {
+			c.release()
+		}
+	}
+	if c.ready.Len() == 0 {
+		return 0, c.err
+	}
+	return c.ready.Read(part) //nolint:wrapcheck // It has bytes, so it does not fail.
+}
+
+func (c *correcting) see(character byte) {
+	if character == '{' && !c.inString {
+		c.open()
+	}
+	if c.heldDepth == 0 {
+		c.ready.WriteByte(character)
+	} else if c.held = append(c.held, character); len(c.held) > longestCondition {
+		c.release()
+	}
+	switch {
+	case c.inString:
+		c.seeInString(character)
+	case character == '"':
+		c.inString, c.last = true, append(c.last[:0], character)
+	case character == '}':
+		c.close()
+	}
+}
+
+func (c *correcting) seeInString(character byte) {
+	const longestKey = len(`"\u0077\u0068\u0065\u0072\u0065"`)
+	if len(c.last) < longestKey {
+		c.last = append(c.last, character)
+	}
+	c.inString, c.escaped = c.escaped || character != '"', !c.escaped && character == '\\'
+	if !c.inString && c.depth == c.heldDepth && (c.lastIs("$and") || c.lastIs("$or")) && bytes.Count(c.held, []byte(`"`)) == 2 {
+		c.release()
+	}
+}
+
+func (c *correcting) lastIs(key string) bool {
+	text, err := jsontext.AppendUnquote(nil, c.last)
+	return err == nil && string(text) == key
+}
+
+func (c *correcting) open() {
+	if c.depth++; c.filterDepth == 0 && c.lastIs("where") {
+		c.filterDepth = c.depth
+	}
+	if c.filterDepth != 0 && c.heldDepth == 0 {
+		c.heldDepth = c.depth
+	}
+}
+
+func (c *correcting) close() {
+	if c.heldDepth != 0 && c.depth == c.heldDepth {
+		c.held = append(c.held[:0], corrected(string(c.held))...)
+		c.release()
+	}
+	if c.depth == c.filterDepth {
+		c.filterDepth = 0
+	}
+	c.depth, c.last = c.depth-1, c.last[:0]
+}
+
+// release the held bytes as they are.
+func (c *correcting) release() {
+	c.ready.Write(c.held)
+	c.held, c.heldDepth = c.held[:0], 0
+}
