@@ -9,7 +9,6 @@ spec:
     size: 10Gi
   resources:
     limits: {memory: 2Gi}
-  exactSearch: true # fast searches within one user or one file
   access:
     clients:
     - name: api

@@ -20,7 +20,6 @@ spec:
     - http://localhost:3000
   access: # without tokens, everyone who reaches the load balancer could delete the data
     tokensSecret: {name: search-tokens}
-  exactSearch: true
   service:
     type: LoadBalancer
     annotations:

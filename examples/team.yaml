@@ -15,7 +15,6 @@ spec:
     requests: {cpu: 250m, memory: 2Gi}
     limits: {memory: 2Gi}
   maxMemory: 8Gi
-  exactSearch: true
   access:
     clients:
     - name: app # The Secret team-client-app gets its token, the address and the CA.

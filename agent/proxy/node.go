@@ -8,10 +8,10 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/fault"
 	"github.com/function-chroma/function-chroma/agent/proxy/commit"
-	"github.com/function-chroma/function-chroma/agent/proxy/exact"
 	"github.com/function-chroma/function-chroma/agent/proxy/harm"
 	"github.com/function-chroma/function-chroma/agent/proxy/overlap"
 	"github.com/function-chroma/function-chroma/agent/proxy/room"
+	"github.com/function-chroma/function-chroma/agent/proxy/search"
 	"github.com/function-chroma/function-chroma/agent/volume/brake"
 	"github.com/function-chroma/function-chroma/internal/token"
 )
@@ -29,8 +29,8 @@ type Node struct {
 	Room room.Maker
 	// RefusalOfDrop returns the message for a deletion that the volume has no room for. It can be nil.
 	RefusalOfDrop func(context.Context, brake.Drop) string
-	// Searcher for filters with few matches. It can be nil.
-	Searcher *exact.Searcher
+	// Searcher serves the filters. It is nil for a server whose volume is elsewhere.
+	Searcher *search.Searcher
 }
 
 // NewCommits returns the transport for all requests to a single node, also for those of the agent itself.
@@ -44,12 +44,14 @@ func New(server *url.URL, node Node, observers ...func(Request)) http.Handler {
 	if node.Commits != nil {
 		transport, refusal = node.Commits, node.Commits.Refusal
 	}
-	transport = overlap.NewTransport(transport, overlapUseOf, (&dimensions{read: node.HasDimension}).has)
+	volume := overlap.Volume{HasDimension: (&dimensions{read: node.HasDimension}).has}
+	if node.Searcher != nil { // It sees only requests that a token permits, and returns only records of their collection.
+		searching := node.Searcher.Before(transport, searchUseOf)
+		transport, volume.Watch = searching, searching.Watch
+	}
+	transport = overlap.NewTransport(transport, overlapUseOf, volume)
 	if node.Room != nil { // A write that waits for room holds no turn, so it keeps no other request waiting.
 		transport = room.NewTransport(transport, adds, node.Room)
-	}
-	if node.Searcher != nil { // It sees only requests that a token permits, and reads only their collection.
-		transport = node.Searcher.Before(transport, searchedBy)
 	}
 	return newProxy(server, backend{
 		kind: harm.SingleNode, transport: transport, refusal: refusal, refusalOfDrop: node.RefusalOfDrop,
@@ -80,10 +82,18 @@ func adds(request *http.Request) bool {
 	return called.effect == Writes && called.name != "collection_delete"
 }
 
-// searchedBy returns the ID of the collection that a request searches with query. Empty: it is another request.
-func searchedBy(request *http.Request) string {
-	if called := callIn(request); called.name == "collection_query" {
-		return called.records
+func searchUseOf(request *http.Request) search.Use {
+	called := callIn(request)
+	use := search.Use{Collection: called.records}
+	switch called.name {
+	case "collection_query":
+		use.Kind = search.Query
+	case "collection_get":
+		use.Kind = search.Get
+	case "collection_delete":
+		use.Kind = search.Delete
+	case "collection_conditional_get", "collection_conditional_commit":
+		use.Kind = search.NumbersOnly
 	}
-	return ""
+	return use
 }

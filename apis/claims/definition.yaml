@@ -5667,8 +5667,8 @@ spec:
                   rule: has(self.profile) || !has(self.frontend) || !has(self.frontend.maxConcurrentRequests)
               exactSearch:
                 description: |-
-                  ExactSearch lets the agent answer a search whose filter has few matches, like the chunks of one file. That is much
-                  faster in a large collection, and such an answer misses no neighbor. It needs the agent. A change restarts the server.
+                  The agent speeds up filters, unless this field is false. Then it only corrects their answers, and Chroma does all other work.
+                  A change to or from true restarts the server, and other changes take effect at the next restart. Default: true.
                 type: boolean
               gateway:
                 description: Gateway holds the requests of clients while the server
@@ -6366,8 +6366,7 @@ spec:
                   tuning:
                     description: |-
                       Tuning says what the agent adds to the SQLite database to speed up requests. It changes no answer. Standard adds
-                      indexes. LargeCollection also speeds up filters and pages in a collection that has most of the records, but
-                      slows down count. None removes the tuning. A change takes effect at the next restart. Default: Standard.
+                      indexes, and LargeCollection means the same. None removes them. A change takes effect at the next restart. Default: Standard.
                     enum:
                     - None
                     - Standard

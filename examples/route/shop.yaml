@@ -9,7 +9,6 @@ spec:
   resources:
     limits: {memory: 2Gi}
   maxMemory: 8Gi
-  exactSearch: true
   access:
     tokensSecret: {name: shop-tokens}
     tlsSecret: {name: shop-tls}

@@ -64,10 +64,10 @@ type Watch struct {
 	// History is a pointer, because a user can choose 0.
 	History *time.Duration `help:"How long the log keeps old states. Default: 48h."`
 	// LimitedTokens have a Secret of their own, so that nothing mistakes them for tokens of the whole server.
-	LimitedTokens string `help:"Folder with the tokens for one tenant or database."`
-	IssuedTokens  string `help:"Folder with the tokens that the function has issued."`
-	Continuous    bool   `help:"Serve a continuous backup. The history then lasts at least an hour."`
-	ExactSearch   bool   `help:"Answer a search in the proxy if its filter has few matches."`
+	LimitedTokens   string `help:"Folder with the tokens for one tenant or database."`
+	IssuedTokens    string `help:"Folder with the tokens that the function has issued."`
+	Continuous      bool   `help:"Serve a continuous backup. The history then lasts at least an hour."`
+	OnlyCorrections bool   `help:"Correct the answers to filters, but do not speed them up."`
 }
 
 func (*Watch) name() string { return CommandWatch }

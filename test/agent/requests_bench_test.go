@@ -3,7 +3,6 @@ package agent
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"math/rand/v2"
 	"net/http"
 	"os"
@@ -21,6 +20,8 @@ import (
 // A contest sends each request to Chroma alone and to Chroma with the agent, in turn. Each has its own copy of the data.
 type contest struct {
 	alone, tuned *server.Server
+	// proxy is the URL of the agent in front of the tuned server.
+	proxy string
 	// megabytes of the files. The log of the agent takes space too, so the untuned folder shows what the tuning costs.
 	megabytes map[string]float64
 }
@@ -34,13 +35,15 @@ func newContest(b *testing.B, name string, fill func(*client.Client)) contest {
 		prepare(b, folder, version, withoutTuning)
 	})
 	tuned := copyOfFolder(b, untuned)
-	prepare(b, tuned, version, "--tuning="+os.Getenv("TUNING"))
+	prepare(b, tuned, version)
 	megabytes := map[string]float64{"alone": bytesIn(b, loaded) / 1e6, "untuned": bytesIn(b, untuned) / 1e6, "tuned": bytesIn(b, tuned) / 1e6}
-	watch(b, tuned)
 	serve := func(folder string) *server.Server {
 		return server.Start(b, server.Require(b, version), server.Options{Volume: folder})
 	}
-	return contest{alone: serve(copyOfFolder(b, loaded)), tuned: serve(tuned), megabytes: megabytes}
+	behind, proxy := serve(tuned), server.FreeAddress(b)
+	watch(b, tuned, "--server="+behind.URL, "--proxy="+proxy)
+	awaitListener(b, proxy)
+	return contest{alone: serve(copyOfFolder(b, loaded)), tuned: behind, proxy: "http://" + proxy, megabytes: megabytes}
 }
 
 func serveFolder(tb testing.TB, version, folder string) *client.Client {
@@ -65,7 +68,7 @@ func always(body any) func(int) any { return func(int) any { return body } }
 func (c contest) run(b *testing.B, requests ...request) {
 	b.Helper()
 	for _, r := range requests {
-		b.Run(r.name, func(b *testing.B) { r.measure(b, client.New(c.alone.URL), client.New(c.tuned.URL)) })
+		b.Run(r.name, func(b *testing.B) { r.measure(b, client.New(c.alone.URL), client.New(c.proxy)) })
 	}
 }
 
@@ -121,9 +124,9 @@ func rareValues() []request {
 	}
 }
 
-func (c corpus) search(name, collection string, more object) request {
+// search has no filter, so both servers give the same answer.
+func (c corpus) search(name, collection string) request {
 	body := object{"query_embeddings": [][]float32{c.vector(rand.New(rand.NewPCG(1, 2)))}, "n_results": 10}
-	maps.Copy(body, more)
 	return request{name, collection, "query", always(body)}
 }
 
@@ -133,17 +136,9 @@ func (c corpus) reads(collection string) []request {
 		return request{collection + "/Get/" + name, collection, "get", always(body)}
 	}
 	getWhere := func(name string, where object) request { return get(name, object{"where": where, "limit": 100}) }
-	search := func(name string, more object) request { return c.search(collection+"/Search/"+name, collection, more) }
 	half, user := object{"lang": "en"}, object{"user": "user-7"}
 	return []request{
-		search("Plain", nil),
-		search("OneFile", object{"where": object{"source": fileName(3)}}),
-		search("OneUser", object{"where": user}),
-		search("Newest", object{"where": object{"created": object{"$gte": 1_700_000_000 + c.chunks - c.chunks/100}}}),
-		search("Pinned", object{"where": object{"pinned": true}}),
-		search("Half", object{"where": half}),
-		search("UserAndHalf", object{"where": object{"$and": []any{half, user}}}),
-		search("IDs", object{"ids": chunkIDs(50, 1)}),
+		c.search(collection+"/Search", collection),
 		get("10IDs", object{"ids": chunkIDs(10, 7)}),
 		get("5000IDs", object{"ids": chunkIDs(5000, 7), "include": []any{}}),
 		get("IDsAndHalf", object{"ids": chunkIDs(10, 7), "where": half}),
@@ -178,8 +173,7 @@ func benchmarkRecords(b *testing.B) int {
 	return count
 }
 
-// BenchmarkRequests has a large collection of RECORDS chunks. With a medium one before it, that is just enough
-// for the agent to tune it. CHROMA names another version, and TUNING a value of storage.tuning.
+// BenchmarkRequests has a large collection of RECORDS chunks, a medium one and a small one. CHROMA names another version.
 func BenchmarkRequests(b *testing.B) {
 	large, small := benchmarkCorpus(benchmarkRecords(b)), benchmarkCorpus(100)
 	medium := benchmarkCorpus(large.chunks * 45 / 100)
@@ -232,5 +226,5 @@ func BenchmarkRequestsAmongCollections(b *testing.B) {
 			must(b, err)
 		}
 	})
-	c.run(b, small.search("Search", "small", nil), request{"Count", "small", "count", always(nil)})
+	c.run(b, small.search("Search", "small"), request{"Count", "small", "count", always(nil)})
 }

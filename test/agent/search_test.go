@@ -44,7 +44,7 @@ func startSearching(t *testing.T, version, folder string, forWatch ...string) se
 	mounted.Secret(t, whole, map[string]string{"app": token})
 	mounted.Secret(t, limited, map[string]string{"other": "{token: token-of-other, tenant: other, database: shop}"})
 	running := server.Start(t, server.Require(t, version), server.Options{Volume: folder})
-	url, _ := watch(t, folder, append(forWatch, "--exact-search", "--server="+running.URL, "--proxy="+proxy, "--tokens="+whole, "--limited-tokens="+limited)...)
+	url, _ := watch(t, folder, append(forWatch, "--server="+running.URL, "--proxy="+proxy, "--tokens="+whole, "--limited-tokens="+limited)...)
 	awaitListener(t, proxy)
 	return searching{T: t, Rand: rand.New(rand.NewPCG(1, 2)), direct: running.URL, proxy: "http://" + proxy, metrics: url + "/metrics"}
 }
@@ -252,7 +252,6 @@ func TestExactSearchLeavesDoubtsToChroma(t *testing.T) {
 	const few = `"include":[],"where":{"file":3},`
 	for name, body := range map[string]string{
 		"NoFilter":        `{"include":[],` + vectors + `}`,
-		"Broad":           `{"include":[],"where":{"half":true},` + vectors + `}`,
 		"InvalidFilter":   `{"where":{"file":{"$near":3}},` + vectors + `}`,
 		"EmptyFilter":     `{"where":{},` + vectors + `}`,
 		"MissingID":       `{"ids":["0","missing"],` + vectors + `}`,

@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -17,7 +16,7 @@ import (
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
-// tuningOf a folder has the kinds of its indexes, and the number of its statistics.
+// tuningOf a folder has the kinds of its indexes.
 func tuningOf(t testing.TB, folder string) string {
 	t.Helper()
 	db, err := sqlite.OpenRunning(t.Context(), folder)
@@ -30,13 +29,12 @@ func tuningOf(t testing.TB, folder string) string {
 		parts = append(parts, strings.Split(name, "_")[3])
 		return err
 	}, `SELECT name FROM sqlite_schema WHERE name GLOB 'function_chroma_tuning_*' ORDER BY name`))
-	rows, _ := db.Number(t.Context(), `SELECT count(*) FROM sqlite_stat1`) // An untuned database lacks the table.
-	return fmt.Sprint(parts, rows)
+	return fmt.Sprint(parts)
 }
 
-const untuned, onlyIndexes, fullyTuned = "[] 0", "[booleans segments] 0", "[booleans segments] 1"
+const untuned, tuned = "[]", "[booleans segments]"
 
-const withoutTuning, forLargeCollection = "--tuning=None", "--tuning=LargeCollection"
+const withoutTuning = "--tuning=None"
 
 func wantTuning(t testing.TB, folder, when, want string) {
 	t.Helper()
@@ -113,7 +111,7 @@ func compareTwins(t *testing.T, first, second *client.Client, of corpus, request
 	}
 }
 
-// loadTwin has a main collection. The records of a small one lie between its records.
+// loadTwin has a large collection. The records of a small one lie between its records.
 func loadTwin(t *testing.T, version string) (folder string, large corpus) {
 	t.Helper()
 	folder, large = t.TempDir(), corpus{chunks: 5100, dimension: 4, bare: true}
@@ -131,12 +129,10 @@ func TestTuningChangesNoAnswer(t *testing.T) {
 	skip.Below(t, level.All)
 	withEachProduct(t, level.All, func(t *testing.T, version string) {
 		plain, large := loadTwin(t, version)
-		for flag, want := range map[string]string{"--tuning=Standard": onlyIndexes, forLargeCollection: fullyTuned} {
-			tuned := copyOfFolder(t, plain)
-			prepare(t, tuned, version, flag)
-			wantTuning(t, tuned, "after prepare", want)
-			compareTwins(t, serveFolder(t, version, copyOfFolder(t, plain)), serveFolder(t, version, tuned), large, 400)
-		}
+		folder := copyOfFolder(t, plain)
+		prepare(t, folder, version)
+		wantTuning(t, folder, "after prepare", tuned)
+		compareTwins(t, serveFolder(t, version, plain), serveFolder(t, version, folder), large, 400)
 	})
 }
 
@@ -144,31 +140,9 @@ func TestTuningChangesNoAnswer(t *testing.T) {
 func TestTunedFolderMigrates(t *testing.T) {
 	skip.Below(t, level.All)
 	plain, large := loadTwin(t, version)
-	tuned := copyOfFolder(t, plain)
-	prepare(t, tuned, version, forLargeCollection)
-	compareTwins(t, serveFolder(t, server.VecturaDB, plain), serveFolder(t, server.VecturaDB, tuned), large, 100)
-}
-
-func TestTuningFollowsDeletions(t *testing.T) {
-	skip.Below(t, level.All)
-	folder := t.TempDir()
-	prepare(t, folder, version, forLargeCollection)
-	chroma := serveFolder(t, version, folder)
-	watch(t, folder)
-	corpus{chunks: 600, dimension: 4, bare: true}.load(t, chroma, "large")
-	corpus{chunks: 100, dimension: 4, bare: true}.load(t, chroma, "small")
-	awaitTuning := func(want string) {
-		for began := time.Now(); tuningOf(t, folder) != want; time.Sleep(100 * time.Millisecond) {
-			if time.Since(began) > 5*time.Minute {
-				t.Fatalf("timed out waiting for the tuning %s", want)
-			}
-		}
-	}
-	awaitTuning(fullyTuned)
-	large, err := chroma.Collection(t.Context(), "large")
-	must(t, err)
-	must(t, chroma.Call(t.Context(), http.MethodPost, routeOf(large, "delete"), object{"ids": chunkIDs(500, 1)}, nil))
-	awaitTuning(onlyIndexes)
+	folder := copyOfFolder(t, plain)
+	prepare(t, folder, version)
+	compareTwins(t, serveFolder(t, server.VecturaDB, plain), serveFolder(t, server.VecturaDB, folder), large, 100)
 }
 
 func TestTuningFollowsEachStart(t *testing.T) {
@@ -179,12 +153,11 @@ func TestTuningFollowsEachStart(t *testing.T) {
 		flags         []string
 		want          string
 	}{
-		{"First", version, nil, onlyIndexes},
-		{"LargeCollection", version, []string{forLargeCollection}, fullyTuned},
-		{"Erasure", version, []string{forLargeCollection, "--compact=1"}, fullyTuned},
+		{"First", version, nil, tuned},
+		{"Erasure", version, []string{"--compact=1"}, tuned},
 		{"TurnedOff", version, []string{withoutTuning}, untuned},
-		{"TurnedOn", version, []string{forLargeCollection}, fullyTuned},
-		{"UnknownVersion", "1.5.90", []string{forLargeCollection}, untuned},
+		{"LargeCollection", version, []string{"--tuning=LargeCollection"}, tuned},
+		{"UnknownVersion", "1.5.90", nil, untuned},
 	} {
 		if status, code := prepare(t, folder, start.version, start.flags...); code != 0 {
 			t.Fatalf("%s: got the exit code %d and %+v", start.name, code, status)
@@ -197,15 +170,11 @@ func TestTuningFollowsEachStart(t *testing.T) {
 func TestStepsContinueAcrossTuning(t *testing.T) {
 	skip.Below(t, level.All)
 	s := startShipping(t, version)
-	s.await("the tuning", func() bool { return tuningOf(t, s.folder) == onlyIndexes })
-	s.stop()
-	s.fixture = s.serve(forLargeCollection)
-	s.upsert("large", 500, 5000)
-	s.await("the tuning of a large collection", func() bool { return tuningOf(t, s.folder) == fullyTuned })
-	for i, flags := range [][]string{{withoutTuning}, {forLargeCollection}} {
+	s.await("the tuning", func() bool { return tuningOf(t, s.folder) == tuned })
+	for i, flags := range [][]string{{withoutTuning}, nil} {
 		s.stop()
 		s.fixture = s.serve(flags...)
-		wantTuning(t, s.folder, fmt.Sprint("after start ", i), []string{untuned, fullyTuned}[i])
+		wantTuning(t, s.folder, fmt.Sprint("after start ", i), []string{untuned, tuned}[i])
 		s.upsert("tuned", 500+10*i, 10)
 		s.awaitSaved()
 	}

@@ -77,7 +77,7 @@ func (s *site) run(t *testing.T, arguments ...string) (stop func()) {
 func (s *site) startProxy(t *testing.T, volume string, chroma *server.Server, flags ...string) (stop func()) {
 	t.Helper()
 	return s.run(t,
-		append([]string{"watch", "--folder=" + volume, "--server=" + chroma.URL, "--proxy=" + s.proxy, "--address=127.0.0.1:0", "--exact-search"}, flags...)...)
+		append([]string{"watch", "--folder=" + volume, "--server=" + chroma.URL, "--proxy=" + s.proxy, "--address=127.0.0.1:0"}, flags...)...)
 }
 
 // startPod prepares the volume, and starts the server and the proxy. The overlay is a part of the server's configuration.

@@ -98,10 +98,12 @@ type history struct {
 	environment []string
 }
 
-// tuningAt a start. Most starts get the statistics, because only they change SQLite's plans for filters.
+// tuningAt a start. Some starts remove the indexes.
 func tuningAt(start int) v1alpha1.Tuning {
-	const large = v1alpha1.TuningLargeCollection
-	return []v1alpha1.Tuning{large, large, large, v1alpha1.TuningStandard, large, large, v1alpha1.TuningNone}[start%7]
+	if start%7 == 6 {
+		return v1alpha1.TuningNone
+	}
+	return v1alpha1.TuningStandard
 }
 
 func (h *history) prepare(folder string) v1alpha1.VolumeStatus {

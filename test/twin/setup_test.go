@@ -73,7 +73,7 @@ func start(t *testing.T, agent string, with parts) *setup {
 		mounted.Secret(t, whole, map[string]string{"admin": "token-admin"})
 		mounted.Secret(t, limited, entries)
 		tokenFlags = []string{"--tokens=" + whole, "--limited-tokens=" + limited}
-		s.more = append([]string{"--exact-search"}, tokenFlags...)
+		s.more = tokenFlags
 	}
 	s.start()
 	address := s.address

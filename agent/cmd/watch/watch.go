@@ -24,13 +24,15 @@ import (
 	"github.com/function-chroma/function-chroma/agent/node"
 	"github.com/function-chroma/function-chroma/agent/openfiles"
 	"github.com/function-chroma/function-chroma/agent/proxy"
+	"github.com/function-chroma/function-chroma/agent/proxy/buffer"
 	"github.com/function-chroma/function-chroma/agent/proxy/commit"
-	"github.com/function-chroma/function-chroma/agent/proxy/exact"
+	"github.com/function-chroma/function-chroma/agent/proxy/search"
 	"github.com/function-chroma/function-chroma/agent/termination"
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 	"github.com/function-chroma/function-chroma/agent/volume/loss"
+	"github.com/function-chroma/function-chroma/agent/volume/matching"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/arguments"
@@ -57,9 +59,8 @@ type sidecar struct {
 	requests *proxy.RequestMetrics
 	volume   *described
 	// tokens is nil if the server needs none.
-	tokens *proxy.Tokens
-	// searcher is nil without exact searches.
-	searcher *exact.Searcher
+	tokens   *proxy.Tokens
+	searcher *search.Searcher
 	// steps is nil without a continuous backup.
 	steps *steps
 	// suspicions has a value while a check of the database is due.
@@ -136,11 +137,9 @@ func (s *sidecar) run(ctx context.Context, out io.Writer, log func(error)) (err 
 	following, stopFollowing := context.WithCancel(context.WithoutCancel(ctx))
 	defer stopFollowing()
 	go s.faults.Run(following)
-	searched := &searchedVolume{folder: s.Folder}
-	defer searched.close()
-	if s.ExactSearch {
-		s.searcher = exact.New(searched.describe)
-	}
+	searched := matching.Open(s.Folder, buffer.Scaled(48<<20))
+	defer searched.Close()
+	s.searcher = search.New(searched, !s.OnlyCorrections)
 	clients := sync.WaitGroup{}
 	defer clients.Wait()
 	serving, endServing := context.WithCancel(ctx)

@@ -3,6 +3,8 @@
 // A single node first reads the IDs that match from SQLite, and then looks each one up in the vector index. A write
 // changes SQLite first, and then the index. No lock covers both steps, so a read can miss an ID that was deleted or
 // added in between. SQLite's WAL mode makes that likely, because a write no longer waits for the running reads.
+// The read can also succeed with a wrong record: Chroma reads the contents last, when the record can be deleted, or no
+// longer match the filter.
 //
 // The first write sets the dimension of a collection. If two such writes run together with different dimensions, Chroma
 // accepts both, and cuts the longer vectors.
@@ -37,27 +39,31 @@ type Use struct {
 	Collection string
 }
 
+// A Volume is what the transport reads of the server's database.
+type Volume struct {
+	HasDimension func(ctx context.Context, collection string) bool
+	// Watch can be nil. It returns a function that says whether one of some records has changed since. Their IDs are JSON.
+	// It returns nil for a read that no write can make wrong.
+	Watch func(read *http.Request) (hasChanged func(ids string) bool)
+}
+
 // The limits of the bodies that wait for a repetition. A search with 100 vectors of 1,536 dimensions has 3 MiB.
 const mostBytes, largestBody = 16 << 20, 4 << 20
 
-// A Transport sends a read again if a write has made it fail, while the writes to its collection wait. So it succeeds
-// however many writes there are. Reads that succeed at once, and other collections, wait for nothing.
+// A Transport sends a read again if a write has made it fail or has changed one of its records, while the writes to its collection wait.
+// So it succeeds however many writes there are. Reads that succeed at once, and other collections, wait for nothing.
 type Transport struct {
-	next         http.RoundTripper
-	useOf        func(*http.Request) Use
-	hasDimension func(ctx context.Context, collection string) bool
-	turns        turns
-	memory       buffer.Budget
+	next   http.RoundTripper
+	useOf  func(*http.Request) Use
+	volume Volume
+	turns  turns
+	memory buffer.Budget
 }
 
 // NewTransport must carry all writes to the server. The next transport must return only when a write has ended.
-func NewTransport(
-	next http.RoundTripper, useOf func(*http.Request) Use, hasDimension func(context.Context, string) bool,
-) *Transport {
-	return &Transport{
-		next: next, useOf: useOf, hasDimension: hasDimension,
-		memory: buffer.Budget{Most: buffer.Scaled(mostBytes), Largest: largestBody},
-	}
+func NewTransport(next http.RoundTripper, useOf func(*http.Request) Use, volume Volume) *Transport {
+	most := buffer.Scaled(mostBytes)
+	return &Transport{next: next, useOf: useOf, volume: volume, memory: buffer.Budget{Most: most, Largest: largestBody, Reserved: most / 4}}
 }
 
 // RoundTrip implements http.RoundTripper.
@@ -67,7 +73,7 @@ func (t *Transport) RoundTrip(request *http.Request) (*http.Response, error) {
 		return t.next.RoundTrip(request) //nolint:wrapcheck // The caller looks at it.
 	case use.Kind == Read:
 		return t.read(request, use)
-	case !t.hasDimension(request.Context(), use.Collection):
+	case !t.volume.HasDimension(request.Context(), use.Collection):
 		return t.inTurn(request, Use{Kind: firstWrite, Collection: use.Collection})
 	default:
 		return t.inTurn(request, use)
@@ -91,9 +97,13 @@ func (t *Transport) read(request *http.Request, use Use) (*http.Response, error)
 		return t.inTurn(request, use)
 	}
 	metWrite := t.turns.watch(use.Collection)
+	var hasChanged func(ids string) bool
+	if t.volume.Watch != nil {
+		hasChanged = t.volume.Watch(request)
+	}
 	response, err := t.next.RoundTrip(request)
 	// Without a write, the read would fail again, for example because it names a missing ID.
-	if !metWrite() || err != nil || !missesRecord(response) {
+	if !metWrite() || err != nil || !missesRecord(response) && !hasChangedRecord(response, hasChanged) {
 		return response, err //nolint:wrapcheck // The caller looks at it.
 	}
 	_ = response.Body.Close()
@@ -101,7 +111,13 @@ func (t *Transport) read(request *http.Request, use Use) (*http.Response, error)
 	if request.Body, err = request.GetBody(); err != nil {
 		return nil, err //nolint:wrapcheck // A body in memory does not fail.
 	}
-	return t.inTurn(request, use)
+	// The body is in memory, so the read can take its turn at once, and keep GetBody.
+	turn, endTurn := context.WithCancel(context.WithoutCancel(request.Context()))
+	defer endTurn()
+	if err := t.turns.await(request.Context(), turn, use); err != nil {
+		return nil, err
+	}
+	return t.next.RoundTrip(request) //nolint:wrapcheck // The caller looks at it.
 }
 
 // inTurn sends a request when its turn has come. Chroma has done all its work when the response begins.
@@ -113,6 +129,15 @@ func (t *Transport) inTurn(request *http.Request, use Use) (*http.Response, erro
 		return nil, err
 	}
 	return t.next.RoundTrip(gated) //nolint:wrapcheck // The caller looks at it.
+}
+
+// hasChangedRecord says whether an answer has a record that changed during the read. Each other record has matched all the time, and is whole.
+func hasChangedRecord(response *http.Response, hasChanged func(ids string) bool) bool {
+	if hasChanged == nil || response.StatusCode != http.StatusOK {
+		return false
+	}
+	ids := buffer.PeekIDs(response)
+	return ids == "" || hasChanged(ids)
 }
 
 // missesRecord says whether the index lacked something that SQLite had. A damaged index gives the same errors.

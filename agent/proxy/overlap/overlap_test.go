@@ -71,7 +71,7 @@ func TestReadBesideEndlessWrites(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				server := &slowServer{writes: map[string]int{}, damaged: test.broken}
-				transport := NewTransport(server, useOf, func(context.Context, string) bool { return true })
+				transport := NewTransport(server, useOf, Volume{HasDimension: func(context.Context, string) bool { return true }})
 				send := func(path string, body io.Reader, length int) string { return send(t, transport, path, body, length) }
 				began, got := time.Now(), want{}
 				var clients sync.WaitGroup
@@ -135,7 +135,7 @@ func TestReadIsRepeatedOnlyAfterWrite(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				server := &slowServer{writes: map[string]int{}, damaged: true}
-				transport := NewTransport(server, useOf, func(context.Context, string) bool { return true })
+				transport := NewTransport(server, useOf, Volume{HasDimension: func(context.Context, string) bool { return true }})
 				var writer sync.WaitGroup
 				writer.Go(func() { time.Sleep(test.at); send(t, transport, test.path, strings.NewReader("{}"), 2) })
 				time.Sleep(2 * time.Second)
@@ -152,11 +152,11 @@ func TestReadIsRepeatedOnlyAfterWrite(t *testing.T) {
 func TestFirstWritesGoAlone(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		server := &slowServer{writes: map[string]int{}}
-		transport := NewTransport(server, useOf, func(_ context.Context, collection string) bool {
+		transport := NewTransport(server, useOf, Volume{HasDimension: func(_ context.Context, collection string) bool {
 			server.mutex.Lock()
 			defer server.mutex.Unlock()
 			return server.writes[collection] > 0
-		})
+		}})
 		began, ended := time.Now(), make(chan float64, 6)
 		for range 3 {
 			go func() {

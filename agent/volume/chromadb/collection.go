@@ -58,6 +58,15 @@ func Collections(ctx context.Context, db sqlite.Reader) ([]Collection, error) {
 	return readCollections(ctx, db, allColumns, "")
 }
 
+// CollectionWithID is the zero value if there is none.
+func CollectionWithID(ctx context.Context, db sqlite.Reader, id string) (Collection, error) {
+	found, err := readCollections(ctx, db, allColumns, `WHERE c.id = ?`, id)
+	if len(found) != 1 {
+		return Collection{}, err
+	}
+	return found[0], err
+}
+
 const allColumns = `SELECT name FROM pragma_table_info('collections')`
 
 // Positions returns the collections without the parameters of their indexes, which take the longest to read.

@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/internal/filter"
 )
 
 // KeyDocument is the key under which the log and the tables have the document of a record.
@@ -107,27 +108,27 @@ type value struct {
 
 // ParseValue as the server does: a number without a fraction or an exponent is an integer if it fits, and one float makes a list of floats.
 func ParseValue(text json.RawMessage) (value, error) {
-	return parseValueWith(text, json.Number.Float64)
+	return parseValueWith(text, filter.NearestFloat)
 }
 
 // asStored returns the value that Chroma stores for a text in the log. Its floats can differ in the last digit.
 func asStored(text json.RawMessage) json.RawMessage {
-	parsed, err := parseValueWith(text, serverFloat)
+	parsed, err := parseValueWith(text, ServerFloat)
 	if err != nil || !slices.ContainsFunc(parsed.Items, func(item any) bool { return columnOf(item) == "float_value" }) {
 		return text
 	}
 	return parsed.text()
 }
 
-// serverFloat rounds twice, as Chroma does: first the digits, and then their product with a power of ten.
-func serverFloat(number json.Number) (float64, error) {
-	mantissa, power, _ := strings.Cut(strings.ToLower(number.String()), "e")
+// ServerFloat rounds twice, as Chroma does: first the digits, and then their product with a power of ten.
+func ServerFloat(number string) (float64, error) {
+	mantissa, power, _ := strings.Cut(strings.ToLower(number), "e")
 	whole, fraction, _ := strings.Cut(mantissa, ".")
 	digits, tooLong := strconv.ParseInt(whole+fraction, 10, 64)
 	exponent, unreadable := strconv.Atoi(cmp.Or(power, "0"))
 	const most = 308
 	if exponent -= len(fraction); tooLong != nil || unreadable != nil || digits == 0 || exponent < -most || exponent > most {
-		return strconv.ParseFloat(number.String(), 64) //nolint:wrapcheck // The caller replaces the error.
+		return filter.NearestFloat(number)
 	}
 	scale, _ := strconv.ParseFloat("1e"+strconv.Itoa(max(exponent, -exponent)), 64) // math.Pow10 rounds differently.
 	if exponent < 0 {
@@ -136,7 +137,7 @@ func serverFloat(number json.Number) (float64, error) {
 	return float64(digits) * scale, nil
 }
 
-func parseValueWith(text json.RawMessage, parseFloat func(json.Number) (float64, error)) (value, error) {
+func parseValueWith(text json.RawMessage, parseFloat filter.ParseFloat) (value, error) {
 	decoder, parsed := json.NewDecoder(bytes.NewReader(text)), any(nil)
 	decoder.UseNumber()
 	if decoder.Decode(&parsed) != nil {
@@ -158,7 +159,7 @@ func parseValueWith(text json.RawMessage, parseFloat func(json.Number) (float64,
 		case string, bool:
 		case json.Number:
 			if floats {
-				found.Items[i], err = parseFloat(item)
+				found.Items[i], err = parseFloat(item.String())
 			} else {
 				found.Items[i], err = item.Int64()
 			}

@@ -3,7 +3,6 @@ package keeper
 import (
 	"context"
 	"errors"
-	"time"
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/loss"
@@ -13,24 +12,12 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
 
-// pauseFactor times the duration of a check is the pause before the next one, because a check can count all records.
-const pauseFactor = 50
+// A tuner tunes a new database, which prepare has not seen.
+type tuner struct{ isDone bool }
 
-// A dataVersion changes with each write, and with each new or deleted collection.
-type dataVersion struct{ lastWrite, segments int64 }
-
-// A tuner tunes a new database, and follows the collections that have grown.
-type tuner struct {
-	// next is the time of the next check.
-	next time.Time
-	// tuned is the version of the data that was last tuned.
-	tuned dataVersion
-}
-
-// follow the database in a folder, if a check is due.
+// follow the database in a folder until it is tuned.
 func (t *tuner) follow(ctx context.Context, folder string) (err error) {
-	began := time.Now()
-	if began.Before(t.next) || loss.IsMarked(folder) {
+	if t.isDone || loss.IsMarked(folder) {
 		return nil
 	}
 	s, err := state.Read(folder)
@@ -45,22 +32,13 @@ func (t *tuner) follow(ctx context.Context, folder string) (err error) {
 	if !mayTune(ctx, db) {
 		return nil
 	}
-	lastWrite, writeErr := db.Number(ctx, `SELECT max(seq_id) FROM embeddings_queue`)
-	segments, segmentsErr := db.Number(ctx, `SELECT count(*) FROM segments`)
-	version := dataVersion{lastWrite, segments}
-	if err := errors.Join(writeErr, segmentsErr); err != nil || version == t.tuned {
-		return err
-	}
 	change, err := tuning.Plan(ctx, db, s.Tuning, tuning.Running)
-	t.next = time.Now().Add(pauseFactor * time.Since(began))
 	if err == nil && len(change) > 0 {
 		how := briefly()
 		how.Insist = 0 // No request may fail for it.
 		err = db.Write(ctx, how, func(db sqlite.Writer) error { return change.Apply(ctx, db) })
 	}
-	if err == nil {
-		t.tuned = version
-	}
+	t.isDone = err == nil
 	if sqlite.IsBusy(err) {
 		return nil
 	}

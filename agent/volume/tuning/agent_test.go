@@ -34,7 +34,7 @@ func (e *explainer) Number(ctx context.Context, query string, arguments ...any) 
 
 // With another plan, the time of these functions grows with the square of the number of records.
 func TestAgentUsesIndex(t *testing.T) {
-	// The statistics make the first look tiny, and the second huge.
+	// A stored volume can have statistics that make the first look tiny, and the second huge.
 	other, main := chromadb.Collection{MetadataSegment: segment(0)}, chromadb.Collection{MetadataSegment: segment(1)}
 	for name, tc := range map[string]struct {
 		run  func(ctx context.Context, db sqlite.Writer) error
@@ -54,7 +54,7 @@ func TestAgentUsesIndex(t *testing.T) {
 			run(t, db, `ALTER TABLE embeddings ADD created_at;
 				CREATE TABLE embeddings_queue (seq_id INTEGER PRIMARY KEY, created_at, topic TEXT, id TEXT)`)
 			must(t, chromadb.IndexLog(t.Context(), db))
-			tune(t, db, large, Stopped)
+			inventStatistics(t, db, 1)
 			must(t, db.Reconnect(t.Context()))
 			explained := &explainer{Writer: db}
 			must(t, tc.run(t.Context(), explained))

@@ -1,61 +1,106 @@
-// Package tuning gives Chroma's database the indexes and statistics that speed up filters and pages.
-//
-// Chroma selects records with "segment_id = ? AND id IN (filter) ORDER BY id". Without statistics, SQLite expects ten
-// records in a collection, so it reads all of them. Our statistics make it start with the matches. That is slower for
-// some requests, so they are an option. No answer changes, because each statement has its own order.
-// Each index is harmless without the statistics, which other programs can delete or replace.
+// Package tuning gives Chroma's database the indexes that it lacks. No answer changes, because each statement has its own order.
 package tuning
 
 import (
+	"context"
 	"fmt"
+	"maps"
 	"slices"
+	"strings"
 
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
 )
 
 // prefix begins the name of each index.
 const prefix = "function_chroma_tuning_"
 
-// The statistics are invented, so they contain no data.
-const (
-	// chromaIndex has segment_id and embedding_id.
-	chromaIndex = "sqlite_autoindex_embeddings_1"
-	// chromaStatistics describe a huge table and a wide index. They keep SQLite's ten records for a collection, so only
-	// the sample changes a plan.
-	chromaStatistics = "100000000000000 10 1 sz=200"
-	// mainSample has the columns neq, nlt and ndlt, and gives the largest collection nine tenths of the table. SQLite
-	// then starts with the matches of a filter, and reads a page from the table without a sort.
-	mainSample = "'90000000000000 1 1', '0 0 0', '0 0 0'"
-	// sampleHeader begins a record in SQLite's format: its own size, and the types of a text of 36 bytes, of an
-	// empty text and of the number 0.
-	sampleHeader = "04550D08"
-)
+// indexes returns their definitions by name.
+//
+// An index on embeddings.segment_id would make pages faster, but it is a trap: SQLite prefers it to the index of the IDs,
+// and each search then reads its whole collection.
+func indexes() map[string]string {
+	return map[string]string{
+		prefix + "segments": "segments (collection)",
+		prefix + "booleans": "embedding_metadata (key, bool_value, id) WHERE bool_value IS NOT NULL",
+	}
+}
 
 // Suits says whether the statements of a version have been measured.
 func Suits(version compatibility.Version) bool {
 	return version.Known() && slices.Contains([]string{"C", "V2"}, version.Format().Name)
 }
 
-// A tuning is what a database has, or should have.
-type tuning struct {
-	// indexes are definitions by name.
-	indexes map[string]string
-	// statistics and samples are the rows of sqlite_stat1 and sqlite_stat4 for chromaIndex. The samples are
-	// values for INSERT.
-	statistics, samples string
+// A Situation says what Plan may do.
+type Situation int
+
+const (
+	// Stopped allows all changes.
+	Stopped Situation = iota
+	// Running allows only those that take a moment, because the server waits for them.
+	Running
+)
+
+// quickRecords is how many records SQLite can index while a server waits.
+const quickRecords = 20_000
+
+// A Change is a list of statements.
+type Change []string
+
+// Plan only reads. The change is empty if the database needs none.
+func Plan(ctx context.Context, db sqlite.Reader, level v1alpha1.Tuning, situation Situation) (Change, error) {
+	existing, err := existingIndexes(ctx, db)
+	if err != nil {
+		return nil, err
+	}
+	var wanted map[string]string
+	if level != v1alpha1.TuningNone {
+		wanted = indexes()
+	}
+	if situation == Stopped {
+		statistics, err := removalOfStatistics(ctx, db)
+		return slices.Concat(removal(existing, wanted), creation(existing, wanted), statistics), err
+	}
+	if large, err := db.Number(ctx, `SELECT EXISTS (SELECT 1 FROM embeddings LIMIT 1 OFFSET ?)`, quickRecords); err != nil || large > 0 {
+		return nil, err
+	}
+	return creation(existing, wanted), nil
 }
 
-// tuningFor the segment of the main collection, which has most records. Empty: there is none.
-//
-// An index on segment_id would make pages faster still, but it is a trap: without statistics, SQLite prefers it to the
-// index of the IDs, and each search then reads its whole collection.
-func tuningFor(mainSegment string) tuning {
-	t := tuning{indexes: map[string]string{
-		prefix + "segments": "segments (collection)",
-		prefix + "booleans": "embedding_metadata (key, bool_value, id) WHERE bool_value IS NOT NULL",
-	}}
-	if mainSegment != "" {
-		t.statistics, t.samples = chromaStatistics, fmt.Sprintf("%s, X'%s%X'", mainSample, sampleHeader, mainSegment)
+func removal(existing []string, wanted map[string]string) (change Change) {
+	for _, name := range existing {
+		if wanted[name] == "" {
+			change = append(change, `DROP INDEX "`+strings.ReplaceAll(name, `"`, `""`)+`"`)
+		}
 	}
-	return t
+	return change
+}
+
+func creation(existing []string, wanted map[string]string) (change Change) {
+	for _, name := range slices.Sorted(maps.Keys(wanted)) {
+		if !slices.Contains(existing, name) {
+			change = append(change, "CREATE INDEX "+name+" ON "+wanted[name])
+		}
+	}
+	return change
+}
+
+func existingIndexes(ctx context.Context, db sqlite.Reader) (names []string, err error) {
+	err = db.Each(ctx, func(row sqlite.Scanner) error {
+		names = append(names, "")
+		return row.Scan(&names[len(names)-1])
+	}, `SELECT name FROM sqlite_schema WHERE type = 'index' AND name GLOB ? ORDER BY name`, prefix+"*")
+	return names, err
+}
+
+// Apply all statements, or none.
+func (c Change) Apply(ctx context.Context, db sqlite.Writer) error {
+	if len(c) == 0 {
+		return nil
+	}
+	if err := db.Transaction(ctx, func() error { return db.Exec(ctx, strings.Join(c, ";")) }); err != nil {
+		return fmt.Errorf("cannot tune the database: %w", err)
+	}
+	return nil
 }

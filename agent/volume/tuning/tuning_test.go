@@ -2,6 +2,7 @@ package tuning
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -59,100 +60,51 @@ func tune(t *testing.T, db *sqlite.Stopped, level v1alpha1.Tuning, situation Sit
 	}
 }
 
-// accessPath says how SQLite reads the records of a collection.
-func accessPath(t *testing.T, db *sqlite.Stopped, collection int, condition string) (path string) {
+// inventStatistics as earlier releases have done for the collection with most records.
+func inventStatistics(t *testing.T, db *sqlite.Stopped, collection int) {
 	t.Helper()
-	must(t, db.Each(t.Context(), func(row sqlite.Scanner) error {
-		var ignored int
-		var step string
-		err := row.Scan(&ignored, &ignored, &ignored, &step)
-		switch {
-		case !strings.Contains(step, " embeddings"):
-		case strings.Contains(step, "(segment_id=? AND embedding_id=?"):
-			path = "IDs"
-		case strings.Contains(step, "(rowid=?)"):
-			path = "matches"
-		case strings.Contains(step, "(segment_id=?)"):
-			path = "collection"
-		default:
-			path = "table"
-		}
-		return err
-	}, `EXPLAIN QUERY PLAN SELECT id, embedding_id FROM embeddings WHERE segment_id = '`+segment(collection)+`'`+condition+` ORDER BY id`))
-	return path
+	const ofIndex = " VALUES ('embeddings', '" + chromaIndex + "', "
+	run(t, db, "ANALYZE sqlite_schema; INSERT INTO sqlite_stat1"+ofIndex+"'"+inventedStatistics+"'); INSERT INTO sqlite_stat4"+ofIndex+
+		fmt.Sprintf("'90000000000000 1 1', '0 0 0', '0 0 0', X'04550D08%X')", segment(collection)))
 }
 
-// Each search ends with a request for some IDs, so that plan must survive what other programs do to the statistics.
-func TestPlans(t *testing.T) {
-	const ids, filter = ` AND embedding_id IN (1, 2, 3, 4, 5, 6, 7, 8, 9, 10)`, ` AND id IN (SELECT id FROM embedding_metadata WHERE key = 'a')`
-	const untuned, tuned = "IDs collection collection", "IDs matches table" //nolint:dupword // Two requests have this plan.
-	for name, tc := range map[string]struct{ statement, main string }{
-		"Tuned":     {"SELECT 1", tuned},
-		"Deleted":   {"DELETE FROM sqlite_stat1; DELETE FROM sqlite_stat4", untuned},
-		"NoSamples": {"DELETE FROM sqlite_stat4", untuned},
-		"NoNumbers": {"DELETE FROM sqlite_stat1", tuned},
-		"Analyzed":  {"ANALYZE", tuned},
-	} {
-		db := newDatabase(t, 1, records, 1)
-		tune(t, db, large, Stopped)
-		run(t, db, tc.statement)
-		must(t, db.Reconnect(t.Context()))
-		var got []string
-		for collection := range 3 {
-			got = append(got, strings.Join([]string{
-				accessPath(t, db, collection, ids), accessPath(t, db, collection, filter), accessPath(t, db, collection, ""),
-			}, " "))
-		}
-		if diff := cmp.Diff([]string{untuned, tc.main, untuned}, got); diff != "" {
-			t.Errorf("%s: for IDs, a filter and a page: -want, +got:\n%s", name, diff)
-		}
-	}
-}
-
-func TestTuningFollowsCollections(t *testing.T) {
-	db := newDatabase(t, 1, 1)
-	grow := func(collection, records int) string {
-		return fmt.Sprintf(`WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < %d)
-			INSERT INTO embeddings (segment_id, embedding_id) SELECT '%s', '%[1]d-' || i FROM n`, records, segment(collection))
-	}
+func TestIndexesFollowTheLevel(t *testing.T) {
+	small, big := newDatabase(t, 1, 1), newDatabase(t, quickRecords+1)
 	for _, step := range []struct {
-		name, statement string
-		level           v1alpha1.Tuning
-		situation       Situation
-		indexes         int
-		main            string
+		name      string
+		db        *sqlite.Stopped
+		level     v1alpha1.Tuning
+		situation Situation
+		want      int
 	}{
-		{"NewDatabase", "SELECT 1", large, Running, 2, ""},
-		{"FirstIsLarge", grow(0, records-1), large, Running, 2, segment(0)},
-		{"SecondIsAsLarge", grow(1, records), large, Running, 2, ""},
-		{"SecondIsLarger", grow(1, quickRecords), large, Running, 2, segment(1)},
-		{"Standard", "SELECT 1", standard, Stopped, 2, ""},
-		{"None", "SELECT 1", none, Stopped, 0, ""},
-		{"TooLargeBesideServer", "SELECT 1", large, Running, 0, segment(1)},
-		{"NextStart", "SELECT 1", large, Stopped, 2, segment(1)},
-		{"UserAnalyzes", "ANALYZE", large, Running, 2, segment(1)},
-		{"Deleted", "DELETE FROM segments WHERE id = '" + segment(1) + "'", large, Stopped, 2, ""},
+		{"NewDatabase", small, standard, Running, 2},
+		{"NoneBesideServer", small, none, Running, 2},
+		{"None", small, none, Stopped, 0},
+		{"TooLargeBesideServer", big, standard, Running, 0},
+		{"NextStart", big, large, Stopped, 2},
 	} {
-		run(t, db, step.statement)
-		tune(t, db, step.level, step.situation)
-		got, err := read(t.Context(), db)
-		must(t, err)
-		want := tuningFor(step.main)
-		if diff := cmp.Diff([]any{step.indexes, want.statistics, want.samples}, []any{len(got.indexes), got.statistics, got.samples}); diff != "" {
-			t.Errorf("%s: -want, +got:\n%s", step.name, diff)
+		tune(t, step.db, step.level, step.situation)
+		if got, err := existingIndexes(t.Context(), step.db); err != nil || len(got) != step.want {
+			t.Errorf("%s: want %d indexes, got %q and the error %v", step.name, step.want, got, err)
 		}
 	}
 }
 
-func TestRemovalKeepsStatisticsOfUser(t *testing.T) {
-	db := newDatabase(t, records)
-	tune(t, db, large, Stopped)
-	run(t, db, "ANALYZE")
-	tune(t, db, none, Stopped)
-	got, err := read(t.Context(), db)
-	must(t, err)
-	if diff := cmp.Diff("5000 5000 1", got.statistics); diff != "" {
-		t.Errorf("-want, +got:\n%s", diff)
+func TestOnlyInventedStatisticsAreRemoved(t *testing.T) {
+	for statement, want := range map[string]string{"SELECT 1": "0 0", "ANALYZE": "1 1"} {
+		db := newDatabase(t, records)
+		inventStatistics(t, db, 0)
+		run(t, db, statement)
+		tune(t, db, large, Stopped)
+		var got []string
+		for _, table := range []string{"sqlite_stat1", "sqlite_stat4"} {
+			has, err := db.Number(t.Context(), `SELECT EXISTS (SELECT 1 FROM `+table+` WHERE idx = ?)`, chromaIndex)
+			must(t, err)
+			got = append(got, strconv.FormatInt(has, 10))
+		}
+		if diff := cmp.Diff(want, strings.Join(got, " ")); diff != "" {
+			t.Errorf("after %s: -want, +got:\n%s", statement, diff)
+		}
 	}
 }
 
@@ -160,13 +112,13 @@ func TestFullDiskLeavesNoPart(t *testing.T) {
 	db := newDatabase(t, records)
 	pages, err := db.Number(t.Context(), `PRAGMA page_count`)
 	must(t, err)
-	run(t, db, fmt.Sprint("PRAGMA max_page_count = ", pages+2))
+	run(t, db, fmt.Sprint("PRAGMA max_page_count = ", pages+1))
 	change, err := Plan(t.Context(), db, large, Stopped)
 	must(t, err)
 	if err := change.Apply(t.Context(), db); !sqlite.IsFull(err) {
 		t.Fatalf("want a full disk, got %v", err)
 	}
-	if got, err := read(t.Context(), db); err != nil || len(got.indexes) > 0 {
-		t.Errorf("want no index, got %q and the error %v", got.indexes, err)
+	if got, err := existingIndexes(t.Context(), db); err != nil || len(got) > 0 {
+		t.Errorf("want no index, got %q and the error %v", got, err)
 	}
 }

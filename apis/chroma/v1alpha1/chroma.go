@@ -197,10 +197,14 @@ type ChromaSpec struct {
 	// +optional
 	Access *Access `json:"access,omitempty"`
 
-	// ExactSearch lets the agent answer a search whose filter has few matches, like the chunks of one file. That is much
-	// faster in a large collection, and such an answer misses no neighbor. It needs the agent. A change restarts the server.
+	// The agent speeds up filters, unless this field is false. Then it only corrects their answers, and Chroma does all other work.
+	// A change to or from true restarts the server, and other changes take effect at the next restart. Default: true.
 	// +optional
-	ExactSearch bool `json:"exactSearch,omitempty"`
+	FastFilters *bool `json:"exactSearch,omitempty"`
+	// ExactSearch is neither sent nor read, because true is the default.
+	//
+	// Deprecated: Use FastFilters, which can also say false.
+	ExactSearch bool `json:"-"`
 
 	// Gateway holds the requests of clients while the server restarts. Adding, changing or removing it does not restart the server.
 	// +optional
@@ -258,8 +262,7 @@ type Storage struct {
 	KeepLog *bool `json:"keepLog,omitempty"`
 
 	// Tuning says what the agent adds to the SQLite database to speed up requests. It changes no answer. Standard adds
-	// indexes. LargeCollection also speeds up filters and pages in a collection that has most of the records, but
-	// slows down count. None removes the tuning. A change takes effect at the next restart. Default: Standard.
+	// indexes, and LargeCollection means the same. None removes them. A change takes effect at the next restart. Default: Standard.
 	// +optional
 	Tuning Tuning `json:"tuning,omitempty"`
 

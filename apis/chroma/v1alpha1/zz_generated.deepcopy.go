@@ -323,6 +323,11 @@ func (in *ChromaSpec) DeepCopyInto(out *ChromaSpec) {
 		*out = new(Access)
 		(*in).DeepCopyInto(*out)
 	}
+	if in.FastFilters != nil {
+		in, out := &in.FastFilters, &out.FastFilters
+		*out = new(bool)
+		**out = **in
+	}
 	if in.Gateway != nil {
 		in, out := &in.Gateway, &out.Gateway
 		*out = new(Gateway)

@@ -15,7 +15,6 @@ spec:
     size: 1Gi
   resources:
     limits: {memory: 2Gi}
-  exactSearch: true
   access:
     clients:
     - {name: shop, tenant: acme, database: shop}

@@ -317,8 +317,8 @@ func (a assessment) newPod(plan podPlan) *applycorev1.PodApplyConfiguration {
 	if a.needsProxy() {
 		pod = objects.WithAccess(pod, *a.chroma.Spec.Access)
 	}
-	if a.blueprint.spec.ExactSearch {
-		pod = objects.WithExactSearch(pod)
+	if !ptr.Deref(a.blueprint.spec.FastFilters, true) {
+		pod = objects.WithoutExactSearch(pod)
 	}
 	pod = objects.WithHistory(pod, a.blueprint.spec.Storage.HistoryOrDefault())
 	if a.continuous.Wanted() {

@@ -148,7 +148,7 @@ func withPodFields(spec, from chroma.ChromaSpec) chroma.ChromaSpec {
 	spec.Image, spec.Product, spec.ImagePullPolicy = from.Image, from.Product, from.ImagePullPolicy
 	spec.Resources, spec.Config, spec.Telemetry = from.Resources, from.Config, from.Telemetry
 	spec.NodeSelector, spec.Tolerations = from.NodeSelector, from.Tolerations
-	spec.PriorityClassName, spec.ExactSearch = from.PriorityClassName, from.ExactSearch
+	spec.PriorityClassName, spec.FastFilters = from.PriorityClassName, from.FastFilters
 	spec.Affinity, spec.PodMetadata = from.Affinity, from.PodMetadata
 	spec.ServiceAccountName, spec.ImagePullSecrets = from.ServiceAccountName, from.ImagePullSecrets
 	if history := from.Storage.HistoryOrDefault(); history != spec.Storage.HistoryOrDefault() {

@@ -46,7 +46,6 @@ The volume and the memory grow with the data, up to --max-size and --max-memory.
 
 The Chroma requires a token, and has one client, app. The Secret NAME-client-app gets its token and the address, for envFrom.
 With --tokens, the server also accepts the tokens of token create, and starts when you have created the first one.
-A single node gets spec.exactSearch, which makes searches with a narrow filter faster.
 
 With --backup-secret, the same manifest brings the data back after a disaster. The flag also
 sets spec.backup.continuous, which saves new writes every 10 seconds. And it sets spec.backup.keep, so that the repository

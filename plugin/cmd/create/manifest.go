@@ -75,7 +75,7 @@ func (w wish) singleNodeSpec() fields {
 	size, memory := w.sizes()
 	storage := fields{"size": size}
 	spec := fields{
-		"storage": storage, "exactSearch": true,
+		"storage":   storage,
 		"resources": fields{"requests": fields{"cpu": "250m", "memory": memory}, "limits": fields{"memory": memory}},
 	}
 	if most := ceiling(w.maxSize, size, growthOfSize); most != "" {

@@ -2,6 +2,7 @@ package objects
 
 import (
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/shared/protocol"
@@ -39,7 +40,7 @@ func UserHash(spec *chroma.ChromaSpec, image string) string {
 		Image: image, NodeSelector: spec.NodeSelector, Tolerations: spec.Tolerations,
 		PriorityClassName: spec.PriorityClassName,
 		Telemetry:         spec.Telemetry, Affinity: affinityOf(spec), ServiceAccount: spec.ServiceAccountName,
-		PullSecrets: spec.ImagePullSecrets, ExactSearch: spec.ExactSearch, IssuedTokens: spec.Access.IssuesTokens(),
+		PullSecrets: spec.ImagePullSecrets, ExactSearch: ptr.Deref(spec.FastFilters, false), IssuedTokens: spec.Access.IssuesTokens(),
 	}
 	// The default is the same as not set.
 	if spec.ImagePullPolicy != corev1.PullIfNotPresent {

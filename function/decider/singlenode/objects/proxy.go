@@ -42,9 +42,9 @@ func putBehindProxy(server, watch *applycorev1.ContainerApplyConfiguration) {
 	watch.WithStartupProbe(workload.Probe(1, never).WithTCPSocket(listens))
 }
 
-// WithExactSearch lets the proxy in a Pod answer searches with few matches.
-func WithExactSearch(pod *applycorev1.PodApplyConfiguration) *applycorev1.PodApplyConfiguration {
-	return withWatch(pod, func(watch *arguments.Watch) { watch.ExactSearch = true })
+// WithoutExactSearch lets the proxy in a Pod only correct the answers to filters.
+func WithoutExactSearch(pod *applycorev1.PodApplyConfiguration) *applycorev1.PodApplyConfiguration {
+	return withWatch(pod, func(watch *arguments.Watch) { watch.OnlyCorrections = true })
 }
 
 // HasProxy says whether clients reach the server of a Pod only through the container Watch.

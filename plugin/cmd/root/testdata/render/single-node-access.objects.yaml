@@ -169,7 +169,7 @@ metadata:
       stdout_tracing: true
     chroma.chromadotnet.org/data-before: '{"dataRecord":"08d12dfd-0000-4000-8000-00000000000d/0","dataSchema":1}'
     chroma.chromadotnet.org/needs-data: "true"
-    chroma.chromadotnet.org/user-hash: 62eba9620eae4827
+    chroma.chromadotnet.org/user-hash: 6e1106313f1d67b9
     chroma.chromadotnet.org/wanted-agent: ghcr.io/function-chroma/function-chroma:v0.1.0
     chroma.chromadotnet.org/wanted-image: docker.io/chromadb/chroma:1.5.9
     chroma.chromadotnet.org/wanted-product: chroma
@@ -241,7 +241,6 @@ spec:
     - --server=http://127.0.0.1:8002
     - --limited-tokens=/limited-tokens
     - --issued-tokens=/issued-tokens
-    - --exact-search
     command:
     - /agent
     env:

@@ -128,7 +128,7 @@ metadata:
       stdout_tracing: true
     chroma.chromadotnet.org/data-before: '{"dataRecord":"a708a7ae-0000-4000-8000-00000000000e/0","dataSchema":1}'
     chroma.chromadotnet.org/needs-data: "true"
-    chroma.chromadotnet.org/user-hash: dc0c55048329dc51
+    chroma.chromadotnet.org/user-hash: 6b4edbd52a912007
     chroma.chromadotnet.org/wanted-agent: ghcr.io/function-chroma/function-chroma:v0.1.0
     chroma.chromadotnet.org/wanted-image: docker.io/chromadb/chroma:1.5.9
     chroma.chromadotnet.org/wanted-product: chroma
@@ -203,7 +203,6 @@ spec:
     - --server=http://127.0.0.1:8002
     - --tokens=/tokens
     - --limited-tokens=/limited-tokens
-    - --exact-search
     command:
     - /agent
     env:

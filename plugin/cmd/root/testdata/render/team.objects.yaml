@@ -528,7 +528,7 @@ metadata:
     chroma.chromadotnet.org/data-before: '{"dataRecord":"81af14c1-0000-4000-8000-000000000011/0","dataSchema":1}'
     chroma.chromadotnet.org/needs-data: "true"
     chroma.chromadotnet.org/restore-id: on-create
-    chroma.chromadotnet.org/user-hash: fcaa1a4a19af772e
+    chroma.chromadotnet.org/user-hash: 9d368fd8f1d43f8a
     chroma.chromadotnet.org/wanted-agent: ghcr.io/function-chroma/function-chroma:v0.1.0
     chroma.chromadotnet.org/wanted-image: docker.io/chromadb/chroma:1.5.9
     chroma.chromadotnet.org/wanted-product: chroma
@@ -607,7 +607,6 @@ spec:
     - --limited-tokens=/limited-tokens
     - --issued-tokens=/issued-tokens
     - --continuous
-    - --exact-search
     command:
     - /agent
     env:
