@@ -302,7 +302,7 @@ OLD_CHROMAS := $(foreach version,0.4.24 0.5.23 0.6.3 1.0.21,$(CACHE)/old/$(versi
 
 .PHONY: applications-test
 applications-test: $(CACHE)/applications/requirements.txt $(OLD_CHROMAS) $(RESTIC) ## Run applications, a browser and Chroma's own tests through the gateway, and test copies of old folders.
-	go build -tags everycollection -o $(BIN)/agent ./agent
+	go build -o $(BIN)/agent ./agent
 	AGENT=$(BIN)/agent PYTHON=$(CACHE)/applications/bin/python OLD_PYTHONS=$(CACHE)/old $(TEST) -tags tools -count=1 -v -timeout 60m $(if $(RUN),-run '$(RUN)') ./test/applications
 
 # Old versions of Chroma need NumPy 1, and so an old Python.
@@ -310,6 +310,9 @@ $(CACHE)/old/%/bin/chroma:
 	rm -rf $(CACHE)/old/$*
 	$$(command -v micromamba || echo conda) create --quiet --yes --prefix $(CACHE)/old/$* --override-channels --channel conda-forge python=3.11 pip
 	$(CACHE)/old/$*/bin/pip install --quiet --no-compile chromadb==$* 'numpy<2'
+
+$(CACHE)/pgvector/bin/postgres:
+	$$(command -v micromamba || echo conda) create --quiet --yes --prefix $(CACHE)/pgvector --override-channels --channel conda-forge postgresql pgvector
 
 $(CACHE)/applications/requirements.txt: test/applications/requirements.txt .python-version
 	python3 -m venv --clear $(@D)
@@ -328,7 +331,8 @@ BENCH.copy = PYTHON=$(CACHE)/applications/bin/python $(ONCE) -bench '^BenchmarkC
 NEEDS.copy = $(CACHE)/applications/requirements.txt
 BENCH.plugin = E2E_BIN=$(BIN) $(ONCE) -tags tools -bench . ./test/apiserver
 NEEDS.plugin = $(BIN)/etcd $(BIN)/kube-apiserver
-BENCH.searches = $(ON_CLUSTER) RUN=^TestMeasureSearches
+BENCH.searches = PGVECTOR=$(CACHE)/pgvector $(ON_CLUSTER) RUN='$(or $(RUN),^TestMeasureSearches)'
+NEEDS.searches = $(CACHE)/pgvector/bin/postgres
 BENCH.backup = $(ON_CLUSTER) RUN=^TestMeasureBackup
 BENCH.continuous = $(ON_CLUSTER) RUN=^TestMeasureContinuous
 BENCH.traffic = $(ON_CLUSTER) RUN=^TestMeasureTraffic
