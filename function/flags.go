@@ -26,12 +26,12 @@ type CLI struct {
 	Insecure    bool   `help:"Run without mTLS. --tls-certs-dir is then ignored."`
 	Checks      string `default:"Enabled" enum:"Enabled,Disabled" help:"Check the Postgres and the bucket of distributed Chromas: Enabled or Disabled."`
 
-	Input          string   `env:"CHROMA_INPUT"           help:"Input for all Compositions, as JSON. A section in the Input of a Composition replaces its section."`
+	Input          string   `env:"CHROMA_INPUT"           help:"Input for all Compositions, as JSON. A section in a Composition's Input replaces its section."`
 	DefaultImage   string   `env:"CHROMA_DEFAULT_IMAGE"   help:"Default image for new Chromas without spec.image. The Input overrides it."`
 	AllowedImages  []string `env:"CHROMA_ALLOWED_IMAGES"  help:"Allowed image repositories, separated by commas. The Input overrides them."`
 	ProviderConfig string   `env:"CHROMA_PROVIDER_CONFIG" help:"ClusterProviderConfig that writes to this cluster. Empty: default. The Input overrides it."`
 
-	DefaultVRSPath       string `env:"DEFAULT_VRS_PATH"       help:"File with the default template of ValdReleases. The Input overrides it." name:"default-vrs-path"`
+	DefaultVRSPath       string `env:"DEFAULT_VRS_PATH"       help:"File with the default ValdRelease template. The Input overrides it." name:"default-vrs-path"`
 	RequireNodePoolMatch string `env:"REQUIRE_NODEPOOL_MATCH" help:"Generate ValdReleases only if general Nodes exist. The Input overrides it."`
 	NodePoolLabelPrefix  string `env:"NODEPOOL_LABEL_PREFIX"  help:"Prefix of the labels of Nodes. The Input overrides it."`
 

@@ -89,7 +89,7 @@ func (p *parser) filter() (f Filter) {
 // ofText returns a condition on the document.
 func (p *parser) ofText(operator, operand string) *Condition {
 	name, negated := strings.CutPrefix(operator, "$not_")
-	c := &Condition{Field: Field{Place: Document}, Operator: Substring, Operands: []Value{operand}, Negated: negated}
+	c := &Condition{Place: Document, Operator: Substring, Operands: []Value{operand}, Negated: negated}
 	if !negated {
 		name = strings.TrimPrefix(operator, "$")
 	}
@@ -104,7 +104,7 @@ func (p *parser) ofText(operator, operand string) *Condition {
 
 // comparison reads the operand of an operator.
 func (p *parser) comparison(key, operator string) *Condition {
-	c := &Condition{Field: Field{Key: key}, Negated: operator == "$ne" || operator == "$nin" || operator == "$not_contains"}
+	c := &Condition{Key: key, Negated: operator == "$ne" || operator == "$nin" || operator == "$not_contains"}
 	switch operator {
 	case "$contains", "$not_contains", "$regex", "$not_regex":
 		if key == "#document" {

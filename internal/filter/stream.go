@@ -43,7 +43,7 @@ func (c *correcting) Read(part []byte) (int, error) {
 	if c.ready.Len() == 0 {
 		return 0, c.err
 	}
-	return c.ready.Read(part) //nolint:wrapcheck // It has bytes, so it does not fail.
+	return c.ready.Read(part)
 }
 
 func (c *correcting) see(character byte) {

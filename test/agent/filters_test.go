@@ -173,10 +173,12 @@ func (f filtering) matches(where, whereDocument string) (matches, unknown []stri
 		return nil
 	})
 	for i, truth := range truths {
-		if truth == filter.Yes {
+		switch truth {
+		case filter.Yes:
 			matches = append(matches, ids[i])
-		} else if truth == filter.Unknown {
+		case filter.Unknown:
 			unknown = append(unknown, ids[i])
+		case filter.No:
 		}
 	}
 	return matches, unknown

@@ -129,7 +129,8 @@ func TestFiltersStayRightBesideLargeRequests(t *testing.T) {
 		connection, err := (&net.Dialer{}).DialContext(t.Context(), "tcp", strings.TrimPrefix(s.proxy, "http://"))
 		must(t, err)
 		context.AfterFunc(t.Context(), func() { _ = connection.Close() })
-		_, err = fmt.Fprintf(connection, "POST /api/v2%s HTTP/1.1\r\nHost: chroma\r\nAuthorization: Bearer %s\r\nContent-Length: %d\r\n\r\n", routeOf(in, "query"), token, 2<<20)
+		_, err = fmt.Fprintf(connection, "POST /api/v2%s HTTP/1.1\r\nHost: chroma\r\nAuthorization: Bearer %s\r\nContent-Length: %d\r\n\r\n",
+			routeOf(in, "query"), token, 2<<20)
 		must(t, err)
 		go func() { _, _ = io.WriteString(connection, strings.Repeat(" ", 2<<20-1)) }()
 	}

@@ -25,7 +25,7 @@ func (s *scene) startPgvector(corpus *searches.Corpus) searches.Server {
 		return append([]string{"unshare", "--ipc", "--map-user=1000", filepath.Join(programs, program), "-D", data}, arguments...)
 	}
 	s.inside("", as("initdb", "--username=postgres", "--auth=trust")...)
-	s.must(os.WriteFile(filepath.Join(data, "pg_hba.conf"), []byte("host all all "+cluster.Address+"/32 trust\n"), 0o600))
+	s.must(os.WriteFile(filepath.Join(data, "pg_hba.conf"), []byte("host postgres all "+cluster.Address+"/32 trust\n"), 0o600))
 	s.start(as("postgres", "-h", cluster.Address, "-p", "5440", "-k", "", "-c", "shared_buffers=1GB", "-c", "maintenance_work_mem=1GB",
 		"-c", "dynamic_shared_memory_type=sysv", "-c", "hnsw.ef_search=100", "-c", "hnsw.iterative_scan=strict_order")...)
 	config, err := pgx.ParseConfig("postgres://postgres@" + cluster.Address + ":5440/postgres?sslmode=disable")

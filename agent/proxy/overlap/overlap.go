@@ -114,7 +114,7 @@ func (t *Transport) read(request *http.Request, use Use) (*http.Response, error)
 	// The body is in memory, so the read can take its turn at once, and keep GetBody.
 	turn, endTurn := context.WithCancel(context.WithoutCancel(request.Context()))
 	defer endTurn()
-	if err := t.turns.await(request.Context(), turn, use); err != nil {
+	if err := t.turns.await(request.Context(), turn, use); err != nil { //nolint:contextcheck // Both come from the request.
 		return nil, err
 	}
 	return t.next.RoundTrip(request) //nolint:wrapcheck // The caller looks at it.

@@ -149,7 +149,7 @@ func (l lazyReader) Read(part []byte) (int, error) {
 
 // post a get or a query to the same collection, with the headers of the client, and return the answer.
 func (x *exchange) post(ctx context.Context, operation, body string) (string, error) {
-	request := x.with(body)
+	request := x.with(body) //nolint:contextcheck // It has the context of the client.
 	request.URL.Path, request.URL.RawPath = strings.TrimSuffix(request.URL.Path, path.Base(request.URL.Path))+operation, ""
 	request.Header.Del("Accept-Encoding")
 	x.release()
@@ -172,5 +172,5 @@ func (x *exchange) post(ctx context.Context, operation, body string) (string, er
 func readText(from io.Reader, size int64) (string, error) {
 	text := make([]byte, size)
 	_, err := io.ReadFull(from, text)
-	return unsafe.String(unsafe.SliceData(text), len(text)), err //nolint:gosec,wrapcheck // Nothing changes the bytes.
+	return unsafe.String(unsafe.SliceData(text), len(text)), err //nolint:gosec // Nothing changes the bytes.
 }

@@ -62,7 +62,8 @@ func (s *search) answer(ctx context.Context) (*http.Response, error) {
 	if err := s.open(ctx); err != nil {
 		return nil, err
 	}
-	c, valid := s.collection, false
+	c := s.collection
+	var valid bool
 	if s.query, valid = s.sent.query(c.Dimension); !valid || c.VectorType != chromadb.LocalIndex || c.HasForgottenSpace {
 		return nil, errDoubt
 	}

@@ -23,5 +23,5 @@ func Throughput(ctx context.Context, server Server, cases []Case, clients int, d
 		})
 	}
 	err := group.Wait()
-	return float64(searches.Load()) / time.Since(began).Seconds(), err //nolint:wrapcheck // It is the error of a server.
+	return float64(searches.Load()) / time.Since(began).Seconds(), err
 }

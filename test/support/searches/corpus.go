@@ -31,7 +31,7 @@ type Corpus struct {
 // New returns a corpus with its vectors.
 func New(name string, count, dimension int, bare bool) *Corpus {
 	c := &Corpus{Name: name, Count: count, Dimension: dimension, Bare: bare}
-	random := rand.New(rand.NewPCG(1, 0)) //nolint:gosec // It hides nothing.
+	random := rand.New(rand.NewPCG(1, 0))
 	for range directions {
 		c.basis = append(c.basis, normal(random, dimension))
 	}
@@ -53,7 +53,7 @@ func normal(random *rand.Rand, dimension int) []float32 {
 }
 
 func randomOf(number, purpose int) *rand.Rand {
-	return rand.New(rand.NewPCG(uint64(number), uint64(purpose))) //nolint:gosec // It hides nothing.
+	return rand.New(rand.NewPCG(uint64(number), uint64(purpose)))
 }
 
 // topicOf a chunk is that of its file.
