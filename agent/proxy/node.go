@@ -93,7 +93,7 @@ func searchUseOf(request *http.Request) search.Use {
 	case "collection_delete":
 		use.Kind = search.Delete
 	case "collection_conditional_get", "collection_conditional_commit":
-		use.Kind = search.NumbersOnly
+		use.Kind = search.CorrectionsOnly
 	}
 	return use
 }

@@ -143,6 +143,11 @@ func FormatOf(v Version) string { return v.Format().Name }
 // Known says whether the table has the format of a version. Only then does the agent know what the server does with its log.
 func (v Version) Known() bool { return FormatOf(v) != FormatUnknown }
 
+// HasPatterns says whether a single node of a known version answers $regex.
+func (v Version) HasPatterns() bool {
+	return v.Product != v1alpha1.ProductChroma || !v.OlderThan(chroma(1, 0, 13))
+}
+
 // Reads says whether a version can read what another version has written: a newer one can, or one of the same data format.
 func (v Version) Reads(other Version) bool {
 	return v.Product == other.Product && (!v.OlderThan(other) || sameFormat(v, other))

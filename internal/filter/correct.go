@@ -2,6 +2,7 @@ package filter
 
 import (
 	"encoding/json/jsontext"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,13 +15,50 @@ import (
 // The client's own text stays, because Chroma's parser could round another text differently. A corrected condition means
 // the same to a server that compares by arithmetic.
 
-// corrected returns a condition, which is JSON, in the form that a single node answers by arithmetic.
-func corrected(text string) string {
-	f, err := Parse(text, "", NearestFloat)
-	c := f.Condition
-	if err != nil || c == nil {
+// A Server is a single node for which filters are corrected.
+type Server struct {
+	// HasPatterns says that it answers $regex.
+	HasPatterns bool
+}
+
+// corrected returns a condition, which is JSON, in the form that the server answers rightly.
+func (s Server) corrected(text string, inWhereDocument bool) string {
+	where, whereDocument := text, ""
+	if inWhereDocument {
+		where, whereDocument = "", text
+	}
+	f, err := Parse(where, whereDocument, NearestFloat)
+	switch c := f.Condition; {
+	case err != nil || c == nil:
+		return text
+	case c.Place != Document:
+		return correctedNumbers(text, c)
+	case c.Operator == Substring && s.HasPatterns:
+		return correctedSubstring(text, c, inWhereDocument)
+	default:
 		return text
 	}
+}
+
+// correctedSubstring uses a pattern, because Chroma's $contains ends both the document and the operand at the character NUL.
+// Chroma decides about an operand that is empty, or near its limit.
+func correctedSubstring(text string, c *Condition, inWhereDocument bool) string {
+	const longest = 20_000
+	part, _ := c.Operands[0].(string) // The parser has checked its type and its encoding.
+	if part == "" || len(part) > longest {
+		return text
+	}
+	pattern, _ := jsontext.AppendQuote(nil, regexp.QuoteMeta(part))
+	if text = `{"$regex":` + string(pattern) + `}`; c.Negated {
+		text = `{"$not_regex":` + string(pattern) + `}`
+	}
+	if inWhereDocument {
+		return text
+	}
+	return `{"#document":` + text + `}`
+}
+
+func correctedNumbers(text string, c *Condition) string {
 	var misjudged []string
 	for _, operand := range c.Operands {
 		twin, isNumber := converted(operand)

@@ -94,21 +94,25 @@ func TestEvaluateReadsOnlyUndecidedRecords(t *testing.T) {
 func TestCorrected(t *testing.T) {
 	const same = ""
 	for body, want := range map[string]string{
-		`{"where": {"n": {"$gte": 4.5}}}`:        `{"where": {"$and":[{"n": {"$gte": 4.5}},{"n":{"$nin":[4e0]}}]}}`,
-		`{"where":{"n":{"$gt":-4.5}}}`:           `{"where":{"$or":[{"n":{"$gt":-4.5}},{"n":{"$in":[-4e0]}}]}}`,
-		`{"wh\u0065re":{"$or":[{"a\"}":0.5}]}}`:  `{"wh\u0065re":{"$or":[{"$and":[{"a\"}":0.5},{"a\"}":{"$nin":[0e0]}}]}]}}`,
-		`{"where":{"n":{"$nin":[1.5,2.5,2]}}}`:   `{"where":{"$or":[{"n":{"$nin":[1.5,2.5,2]}},{"n":{"$in":[1e0]}}]}}`,
-		`{"where":{"n":{"$not_contains":4}}}`:    `{"where":{"$and":[{"n":{"$not_contains":4}},{"n":{"$not_contains":4e0}}]}}`,
-		`{"where":{"n":9223372036854775807}}`:    same,
-		`{"where":{"n":{"$gt":4.5}}}`:            same,
-		`{"where":{"n":{"$gte":4.0}}}`:           same,
-		`{"where":{"n":"$and"},"x":{"n":0.5}}`:   same,
-		`{"where":null,"metadatas":[{"n":0.5}]}`: same,
-		`{"where":{"n":0.5,"m":1}}`:              same,
-		`{"where":{"n":0.5`:                      same,
-		`}}{"where":{"n":1}}`:                    same,
+		`{"where": {"n": {"$gte": 4.5}}}`:                       `{"where": {"$and":[{"n": {"$gte": 4.5}},{"n":{"$nin":[4e0]}}]}}`,
+		`{"where":{"n":{"$gt":-4.5}}}`:                          `{"where":{"$or":[{"n":{"$gt":-4.5}},{"n":{"$in":[-4e0]}}]}}`,
+		`{"wh\u0065re":{"$or":[{"a\"}":0.5}]}}`:                 `{"wh\u0065re":{"$or":[{"$and":[{"a\"}":0.5},{"a\"}":{"$nin":[0e0]}}]}]}}`,
+		`{"where":{"n":{"$nin":[1.5,2.5,2]}}}`:                  `{"where":{"$or":[{"n":{"$nin":[1.5,2.5,2]}},{"n":{"$in":[1e0]}}]}}`,
+		`{"where":{"n":{"$not_contains":4}}}`:                   `{"where":{"$and":[{"n":{"$not_contains":4}},{"n":{"$not_contains":4e0}}]}}`,
+		`{"where_document":{"$or":[{"$contains":"a.\u0000"}]}}`: `{"where_document":{"$or":[{"$regex":"a\\.\u0000"}]}}`,
+		`{"where":{"#document":{"$not_contains":"a"}}}`:         `{"where":{"#document":{"$not_regex":"a"}}}`,
+		`{"where_document":{"$contains":""}}`:                   same,
+		`{"where_document":{"n":0.5}}`:                          same,
+		`{"where":{"n":9223372036854775807}}`:                   same,
+		`{"where":{"n":{"$gt":4.5}}}`:                           same,
+		`{"where":{"n":{"$gte":4.0}}}`:                          same,
+		`{"where":{"n":"$and"},"x":{"n":0.5}}`:                  same,
+		`{"where":null,"metadatas":[{"n":0.5}]}`:                same,
+		`{"where":{"n":0.5,"m":1}}`:                             same,
+		`{"where":{"n":0.5`:                                     same,
+		`}}{"where":{"n":1}}`:                                   same,
 	} {
-		got, err := io.ReadAll(Corrected(iotest.OneByteReader(strings.NewReader(body))))
+		got, err := io.ReadAll(Server{HasPatterns: true}.Corrected(iotest.OneByteReader(strings.NewReader(body))))
 		if want == same {
 			want = body
 		}
@@ -125,7 +129,7 @@ func FuzzCorrected(f *testing.F) {
 	f.Add(`{"n":{"$contains":4.0}}`, int64(4), 4.0)
 	f.Add(`{"n":{"$lt":1e300}}`, int64(math.MaxInt64), -1e300)
 	f.Fuzz(func(t *testing.T, where string, integer int64, float float64) {
-		text, _ := io.ReadAll(Corrected(strings.NewReader(`{"where":` + where + `}`)))
+		text, _ := io.ReadAll(Server{HasPatterns: true}.Corrected(strings.NewReader(`{"where":` + where + `}`)))
 		after := string(text[len(`{"where":`) : len(text)-1])
 		if _, err := Parse(where, "", NearestFloat); err != nil || math.IsNaN(float) || strings.Count(where, "[") > deepest/4 {
 			if json.Valid([]byte(where)) != json.Valid([]byte(after)) {

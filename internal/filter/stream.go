@@ -10,23 +10,25 @@ import (
 // longestCondition that is corrected. A longer one has no numbers, or more than SQLite accepts.
 const longestCondition = 512 << 10
 
-// Corrected returns the body of a request with filters that a single node answers by arithmetic. All other bytes stay, also
+// Corrected returns the body of a request with filters that the server answers rightly. All other bytes stay, also
 // those of invalid JSON. It holds only one condition in memory, so the body can have any size.
-func Corrected(body io.Reader) io.Reader { return &correcting{body: body} }
+func (s Server) Corrected(body io.Reader) io.Reader { return &correcting{server: s, body: body} }
 
-// correcting looks for conditions: objects in a field "where" whose key is no operator like $and.
+// correcting looks for conditions: objects in a field "where" or "where_document" whose key is no operator like $and.
 type correcting struct {
-	body io.Reader
-	err  error
+	server Server
+	body   io.Reader
+	err    error
 	// ready can be returned, and held is the beginning of what may be a condition.
 	ready bytes.Buffer
 	held  []byte
 
 	inString, escaped bool
-	// last is the beginning of the last string. It suffices to tell "where" from other keys, however that is escaped.
+	// last is the beginning of the last string. It suffices to tell these fields from others, however they are escaped.
 	last []byte
 	// depth counts the open objects. The others are the depths of the open filter and of the held object, or 0.
 	depth, filterDepth, heldDepth int
+	inWhereDocument               bool
 }
 
 func (c *correcting) Read(part []byte) (int, error) {
@@ -66,7 +68,7 @@ func (c *correcting) see(character byte) {
 }
 
 func (c *correcting) seeInString(character byte) {
-	const longestKey = len(`"\u0077\u0068\u0065\u0072\u0065"`)
+	const longestKey = len(`""`) + len(`\u0077`)*len("where_document")
 	if len(c.last) < longestKey {
 		c.last = append(c.last, character)
 	}
@@ -82,8 +84,8 @@ func (c *correcting) lastIs(key string) bool {
 }
 
 func (c *correcting) open() {
-	if c.depth++; c.filterDepth == 0 && c.lastIs("where") {
-		c.filterDepth = c.depth
+	if c.depth++; c.filterDepth == 0 && (c.lastIs("where") || c.lastIs("where_document")) {
+		c.filterDepth, c.inWhereDocument = c.depth, !c.lastIs("where")
 	}
 	if c.filterDepth != 0 && c.heldDepth == 0 {
 		c.heldDepth = c.depth
@@ -92,7 +94,7 @@ func (c *correcting) open() {
 
 func (c *correcting) close() {
 	if c.heldDepth != 0 && c.depth == c.heldDepth {
-		c.held = append(c.held[:0], corrected(string(c.held))...)
+		c.held = append(c.held[:0], c.server.corrected(string(c.held), c.inWhereDocument)...)
 		c.release()
 	}
 	if c.depth == c.filterDepth {

@@ -29,7 +29,7 @@ var (
 	someFloats   = []string{"0.0", "-0.0", "0.5", "-0.5", "4.0", "4.5", "4.25", "-4.5", "1e-7", "1700000000000.5", "9007199254740992e0", "1e20", "-1e20"}
 	someTexts    = []string{`""`, `"a"`, `"A"`, `"4"`, `"true"`, `"é"`, `"e\u0301"`, `"😀"`, `"a\u0000b"`, `"a%"`, `"$and"`}
 	someBools    = []string{"true", "false"}
-	someWords    = []string{"cat", "Cat", "a_b", "100%", `back\\slash`, "naïve", "☃", `\n`, "x1", " ", "'"}
+	someWords    = []string{"cat", "Cat", "a_b", "100%", `back\\slash`, "naïve", "☃", `\n`, "x1", " ", "'", `\u0000`, "[a-c]+ #&~"}
 	somePatterns = []string{
 		`^cat`, `(?i)CAT\\b`, `\\d+%`, `a.b`, `[^a-z ]$`, `na.ve`, `^\\w+$`, `(cat|x1){2,}`, `(?m)^x`, `\\s`, `[[:upper:]]`, `\\p{Lu}`, `[a-z&&[^c]]at`, ``,
 	}
@@ -195,7 +195,7 @@ func (f filtering) all() (ids []string) {
 }
 
 // intendedDifference finds the filters for which Chroma alone may differ from the evaluator: those with a fraction, with a number that
-// one of the two types cannot hold, or with a number in a list. The other difference is a document with NUL, which no record here has.
+// one of the two types cannot hold, or with a number in a list. It also differs for a substring, if that or the document has a NUL.
 var intendedDifference = regexp.MustCompile(`\.[1-9]|e-7|e20|9007199254740993|contains":[-\d]`)
 
 // compare the evaluator with Chroma, and with each way through the proxy, for one filter. It says whether Chroma alone is wrong.
@@ -209,7 +209,7 @@ func (f filtering) compare(deletes bool) (isCorrected bool) {
 		whereDocument = f.joined(1, f.onDocument)
 	}
 	fields := `"where":` + where + `,"where_document":` + whereDocument
-	corrected, _ := io.ReadAll(filter.Corrected(strings.NewReader(fields)))
+	corrected, _ := io.ReadAll(filter.Server{HasPatterns: true}.Corrected(strings.NewReader(fields)))
 	all := f.ids(f.direct, "get", string(corrected)+`,"include":[]`)
 	same := func(what string, want, got []string) {
 		if diff := cmp.Diff(want, got, cmpopts.EquateEmpty()); diff != "" {
@@ -219,8 +219,13 @@ func (f filtering) compare(deletes bool) (isCorrected bool) {
 	matches, unknown := f.matches(where, whereDocument)
 	same("Chroma's answer to the corrected form", matches, slices.DeleteFunc(slices.Clone(all), func(id string) bool { return slices.Contains(unknown, id) }))
 	alone := f.ids(f.direct, "get", fields+`,"include":[]`)
-	if !intendedDifference.MatchString(where) {
-		same("Chroma's own answer", all, alone)
+	withoutNUL := func(ids []string) []string {
+		return slices.DeleteFunc(slices.Clone(ids), func(id string) bool {
+			return strings.Contains(fmt.Sprint(f.model[id][filter.Field{Place: filter.Document}]), "\x00")
+		})
+	}
+	if !intendedDifference.MatchString(where) && !strings.Contains(whereDocument, `\u0000`) {
+		same("Chroma's own answer", withoutNUL(all), withoutNUL(alone))
 	}
 	same("a page", all[min(2, len(all)):min(52, len(all))], f.ids(f.proxy, "get", fields+`,"offset":2,"limit":50`))
 	// The vector of a record is its number, so the nearest are the first. The index finds them all.

@@ -60,7 +60,7 @@ func (s *search) respond(ctx context.Context, neighbors [][]neighbor) (*http.Res
 		return nil, errDoubt
 	}
 	included := slices.DeleteFunc(columns(), func(c string) bool { return c == columnDistances || !s.includes(c) })
-	conditions := s.sent.checkOnlyConditions(len(chosen))
+	conditions := s.checkOnlyConditions(len(chosen))
 	if s.isValidated && len(chosen) > 0 {
 		conditions = ""
 	}

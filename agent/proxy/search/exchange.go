@@ -64,6 +64,7 @@ func (m memory) take(ctx context.Context, size int64) (release func(), isTaken b
 type exchange struct {
 	Transport
 	Use
+	filter.Server
 
 	original *http.Request
 	sent     request
@@ -101,19 +102,31 @@ func (x *exchange) forwardAfter(err error) (*http.Response, error) {
 	return x.forward()
 }
 
-// forward the client's request, with corrected numbers.
+// forward the client's request, with corrected conditions.
 func (x *exchange) forward() (*http.Response, error) {
 	text := x.sent.text
-	if x.sent.where != "" {
-		text = correctBody(text)
+	if x.sent.hasConditions() {
+		text = x.correctBody(text)
 	}
 	return x.next.RoundTrip(x.with(text)) //nolint:wrapcheck // The caller looks at it.
 }
 
-func correctBody(body string) string {
+func (x *exchange) correctBody(body string) string {
 	var text strings.Builder
-	_, _ = io.Copy(&text, filter.Corrected(strings.NewReader(body))) // Both are in memory.
+	_, _ = io.Copy(&text, x.Corrected(strings.NewReader(body))) // Both are in memory.
 	return text.String()
+}
+
+// correctedConditions returns the conditions in the form that Chroma answers rightly.
+func (x *exchange) correctedConditions() string { return x.correctBody(x.sent.conditions("", "")) }
+
+// checkOnlyConditions returns the conditions for a get of some IDs that are known to match. Chroma checks them as it would have done,
+// for example against the collection's schema. But it does not compute them, because an empty $and is true.
+func (x *exchange) checkOnlyConditions(ids int) string {
+	if ids == 0 { // A server could take an empty list for all records.
+		return x.correctedConditions()
+	}
+	return x.sent.conditions(`{"$or":[{"$and":[]},`, `]}`)
 }
 
 // with returns the client's request with another body, which may be sent twice.

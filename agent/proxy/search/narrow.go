@@ -11,8 +11,6 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
-
-	"github.com/function-chroma/function-chroma/internal/filter"
 )
 
 // get sends Chroma the IDs of the matches, because it would read the whole collection to find them.
@@ -20,7 +18,7 @@ func (x *exchange) get() (*http.Response, error) {
 	defer x.release()
 	ids, err := x.fewIDs(x.original.Context())
 	if err == nil {
-		response, err := x.next.RoundTrip(x.with(x.sent.replacing(ids, x.sent.checkOnlyConditions(len(ids)))))
+		response, err := x.next.RoundTrip(x.with(x.sent.replacing(ids, x.checkOnlyConditions(len(ids)))))
 		if err != nil || !isRefusal(response) {
 			return response, err //nolint:wrapcheck // The caller looks at it.
 		}
@@ -37,21 +35,21 @@ func (x *exchange) delete() (*http.Response, error) {
 	body := sync.OnceValues(func() (io.Reader, error) {
 		start, err := io.ReadAll(io.LimitReader(x.original.Body, largestUnbudgeted))
 		if err != nil || len(start) == largestUnbudgeted {
-			return filter.Corrected(io.MultiReader(bytes.NewReader(start), x.original.Body)), err
+			return x.Corrected(io.MultiReader(bytes.NewReader(start), x.original.Body)), err
 		}
 		x.sent = split(string(start), Delete)
 		if ids, err := x.fewIDs(x.original.Context()); err == nil {
 			isNarrowed.Store(true)
-			return strings.NewReader(x.sent.replacing(ids, x.sent.correctedConditions())), nil
+			return strings.NewReader(x.sent.replacing(ids, x.correctedConditions())), nil
 		}
-		return filter.Corrected(bytes.NewReader(start)), nil
+		return x.Corrected(bytes.NewReader(start)), nil
 	})
 	response, err := x.next.RoundTrip(streaming(x.original, lazyReader(body)))
 	if err != nil || !isNarrowed.Load() || !isRefusal(response) {
 		return response, err //nolint:wrapcheck // The caller looks at it.
 	}
 	_ = response.Body.Close()
-	return x.next.RoundTrip(streaming(x.original, filter.Corrected(strings.NewReader(x.sent.text)))) //nolint:wrapcheck // The caller looks at it.
+	return x.next.RoundTrip(streaming(x.original, x.Corrected(strings.NewReader(x.sent.text)))) //nolint:wrapcheck // The caller looks at it.
 }
 
 // isRefusal says that Chroma has done nothing. The client should get the refusal of its own request, which can differ.

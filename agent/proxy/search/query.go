@@ -115,7 +115,7 @@ func (s *search) find(ctx context.Context) (matches, error) {
 			return found, nil
 		}
 	}
-	answer, err := s.post(ctx, "get", s.sent.getOfMatches(most+1))
+	answer, err := s.post(ctx, "get", s.sent.getOfMatches(s.correctedConditions(), most+1))
 	if err != nil {
 		return matches{}, err
 	}

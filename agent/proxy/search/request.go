@@ -115,18 +115,6 @@ func (r request) conditions(before, after string) (fields string) {
 	return fields
 }
 
-// correctedConditions returns the conditions in the form that Chroma answers by arithmetic.
-func (r request) correctedConditions() string { return correctBody(r.conditions("", "")) }
-
-// checkOnlyConditions returns the conditions for a get of some IDs that are known to match. Chroma checks them as it would have done,
-// for example against the collection's schema. But it does not compute them, because an empty $and is true.
-func (r request) checkOnlyConditions(ids int) string {
-	if ids == 0 { // A server could take an empty list for all records.
-		return r.correctedConditions()
-	}
-	return r.conditions(`{"$or":[{"$and":[]},`, `]}`)
-}
-
 // replacing returns the request with other IDs and conditions.
 func (r request) replacing(ids []string, conditions string) string {
 	var body strings.Builder
@@ -145,8 +133,8 @@ func getOf(ids, included []string, conditions string) string {
 }
 
 // getOfMatches asks for the IDs of some matches.
-func (r request) getOfMatches(limit int) string {
-	body := `{"include":[],"limit":` + strconv.Itoa(limit) + r.correctedConditions()
+func (r request) getOfMatches(conditions string, limit int) string {
+	body := `{"include":[],"limit":` + strconv.Itoa(limit) + conditions
 	if r.ids != "" {
 		body += `,"ids":` + r.ids
 	}

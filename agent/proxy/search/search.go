@@ -1,6 +1,6 @@
 // Package search makes the filters of a single node right and fast. docs/development/proxy.md has the design.
 //
-// Chroma gets each filter in a form that it answers by arithmetic. With few matches, the agent finds them in the database, and
+// Chroma gets each filter in a form that it answers rightly. With few matches, the agent finds them in the database, and
 // compares their vectors. With many, it asks Chroma for the nearest records, and tests them. The contents always come from Chroma.
 // In any doubt, Chroma gets the request, so each error is its own.
 //
@@ -28,8 +28,8 @@ const (
 	Query
 	Get
 	Delete
-	// NumbersOnly requests, like a transaction of VecturaDB, only get their numbers corrected.
-	NumbersOnly
+	// CorrectionsOnly requests, like a transaction of VecturaDB, only get their conditions corrected.
+	CorrectionsOnly
 )
 
 // A Use of a collection by a request.
@@ -100,11 +100,12 @@ func (t Transport) RoundTrip(original *http.Request) (*http.Response, error) {
 		return t.next.RoundTrip(original)
 	}
 	x := &exchange{Transport: t, Use: use, original: original, server: t.volume.Server()}
+	x.HasPatterns = x.server.Version.HasPatterns()
 	switch {
 	case !x.server.Version.Known():
 		return t.next.RoundTrip(original)
-	case use.Kind == NumbersOnly:
-		return t.next.RoundTrip(streaming(original, filter.Corrected(original.Body)))
+	case use.Kind == CorrectionsOnly:
+		return t.next.RoundTrip(streaming(original, x.Corrected(original.Body)))
 	case use.Kind == Delete:
 		return x.delete()
 	default:
@@ -115,7 +116,7 @@ func (t Transport) RoundTrip(original *http.Request) (*http.Response, error) {
 // read serves a get or a query. It copies a large body only if the caller has it in memory, whose budget then limits the copies too.
 func (x *exchange) read() (*http.Response, error) {
 	if size := x.original.ContentLength; size < 0 || size > largestUnbudgeted && x.original.GetBody == nil {
-		return x.next.RoundTrip(streaming(x.original, filter.Corrected(x.original.Body))) //nolint:wrapcheck // The caller looks at it.
+		return x.next.RoundTrip(streaming(x.original, x.Corrected(x.original.Body))) //nolint:wrapcheck // The caller looks at it.
 	}
 	text, err := readText(x.original.Body, x.original.ContentLength)
 	if err != nil {
