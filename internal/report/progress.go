@@ -39,6 +39,8 @@ const (
 	StepRewind Step = "Rewind"
 	// StepCompactLog counts collections.
 	StepCompactLog Step = "CompactLog"
+	// StepIndexDocuments counts nothing.
+	StepIndexDocuments Step = "IndexDocuments"
 	// StepShrinkDatabase counts nothing.
 	StepShrinkDatabase Step = "ShrinkDatabase"
 )

@@ -87,6 +87,8 @@ func work(progress *v1.Progress) string {
 		step, total = "undoing the later writes", words.Count(progress.Total, "record")
 	case report.StepCompactLog:
 		step, total = "erasing deleted data", words.Count(progress.Total, "collection")
+	case report.StepIndexDocuments:
+		step = "building the full-text index"
 	case report.StepShrinkDatabase:
 		step = "shrinking the database"
 	default: // The agent is newer than the plugin.

@@ -10,28 +10,51 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 )
 
-// indexDocument for full-text search. Chroma's SQLite indexes a document only up to its first NUL character, and ours indexes all of it. An
+// Chroma's filters read their own copy of the documents. It is a full-text index, or an ordinary table while package tuning has parked that index.
+
+// HasFullText says whether the copy of the documents is a full-text index.
+func HasFullText(ctx context.Context, db sqlite.Reader) (bool, error) {
+	return db.Has(ctx, "embedding_fulltext_search_content", "c0")
+}
+
+// copyOfDocuments returns the ordinary table with that copy, and its column for the text. Its key is the column id.
+func copyOfDocuments(hasFullText bool) (table, column string) {
+	if hasFullText {
+		return "embedding_fulltext_search_content", "c0"
+	}
+	return "embedding_fulltext_search", "string_value"
+}
+
+// indexDocument for Chroma's filters. Chroma's SQLite indexes a document only up to its first NUL character, and ours indexes all of it. An
 // index with other words than the server expects would be damaged by the server's next deletion.
-func indexDocument(ctx context.Context, db sqlite.Writer, row int64, document string) error {
-	indexed, _, hasNUL := strings.Cut(document, "\x00")
-	err := db.Exec(ctx, `INSERT OR REPLACE INTO embedding_fulltext_search (rowid, string_value) VALUES (?, ?)`, row, indexed)
-	if err == nil && hasNUL {
-		err = db.Exec(ctx, `UPDATE embedding_fulltext_search_content SET c0 = ? WHERE id = ?`, document, row)
+func (t Tables) indexDocument(ctx context.Context, row int64, document string) error {
+	indexed := document
+	if t.hasFullText {
+		indexed, _, _ = strings.Cut(document, "\x00")
+	}
+	err := t.Exec(ctx, `INSERT OR REPLACE INTO embedding_fulltext_search (rowid, string_value) VALUES (?, ?)`, row, indexed)
+	if err == nil && indexed != document {
+		err = t.Exec(ctx, `UPDATE embedding_fulltext_search_content SET c0 = ? WHERE id = ?`, document, row)
 	}
 	return err
 }
 
-// unindexDocument removes the words that indexDocument, or the server, has added.
-func unindexDocument(ctx context.Context, db sqlite.Writer, row int64) error {
-	if err := db.Exec(ctx, `UPDATE embedding_fulltext_search_content SET c0 = substr(c0, 1, length(c0))
-		WHERE id = ? AND instr(CAST(c0 AS BLOB), x'00')`, row); err != nil { // The function length stops at a NUL.
-		return err
+// unindexDocument removes what indexDocument, or the server, has added.
+func (t Tables) unindexDocument(ctx context.Context, row int64) error {
+	if t.hasFullText {
+		if err := t.Exec(ctx, `UPDATE embedding_fulltext_search_content SET c0 = substr(c0, 1, length(c0))
+			WHERE id = ? AND instr(CAST(c0 AS BLOB), x'00')`, row); err != nil { // The function length stops at a NUL.
+			return err
+		}
 	}
-	return db.Exec(ctx, `DELETE FROM embedding_fulltext_search WHERE rowid = ?`, row)
+	return t.Exec(ctx, `DELETE FROM embedding_fulltext_search WHERE rowid = ?`, row)
 }
 
 // indexingOnce updates the full-text index after many writes. SQLite writes a part of the index for each statement.
 func (t Tables) indexingOnce(ctx context.Context, write func(Tables) error) error {
+	if !t.hasFullText {
+		return write(t)
+	}
 	t.unindexed = map[int64]bool{}
 	if err := write(t); err != nil {
 		return err
@@ -71,6 +94,9 @@ const reindexBuffer = "8000000"
 
 // ReindexDocuments builds the full-text index from the present documents alone. Merging its parts can keep the words of deleted ones.
 func ReindexDocuments(ctx context.Context, db *sqlite.Stopped) error {
+	if indexed, err := HasFullText(ctx, db); err != nil || !indexed {
+		return err
+	}
 	return db.Transaction(ctx, func() error {
 		return db.Exec(ctx, `
 			CREATE TEMP TABLE whole_documents AS SELECT id, c0 FROM embedding_fulltext_search_content WHERE instr(CAST(c0 AS BLOB), x'00');

@@ -20,6 +20,7 @@ type Tables struct {
 	// Older formats have no lists, and the oldest no booleans.
 	hasLists, hasBooleans  bool
 	hasSparse, exactFloats bool
+	hasFullText            bool
 	// unindexed are the rows whose document has changed, while the full-text index waits. Nil: it does not.
 	unindexed map[int64]bool
 }
@@ -29,9 +30,11 @@ func OpenTables(ctx context.Context, db sqlite.Writer) (Tables, error) {
 	hasLists, err := db.Has(ctx, "embedding_metadata_array", "key")
 	hasBooleans, failed := db.Has(ctx, "embedding_metadata", "bool_value")
 	hasSparse, unread := db.Has(ctx, tableSparse, "key")
+	hasFullText, unknown := HasFullText(ctx, db)
 	return Tables{
 		Writer: db, hasLists: hasLists, hasBooleans: hasBooleans, hasSparse: hasSparse, exactFloats: Migrations{Sparse: hasSparse}.newest().ExactFloats,
-	}, errors.Join(err, failed, unread)
+		hasFullText: hasFullText,
+	}, errors.Join(err, failed, unread, unknown)
 }
 
 // A StoredRecord is a row of the table embeddings. The zero value is a record that does not exist.
@@ -116,7 +119,7 @@ func (t Tables) remove(ctx context.Context, row int64, key string) error {
 		err = t.removeSparse(ctx, row, key)
 	}
 	if err == nil && key == KeyDocument && !t.defers(row) {
-		err = unindexDocument(ctx, t, row)
+		err = t.unindexDocument(ctx, row)
 	}
 	return err
 }
@@ -141,7 +144,7 @@ func (t Tables) insert(ctx context.Context, row int64, key string, text json.Raw
 			return err
 		}
 		if document, isText := item.(string); isText && key == KeyDocument && !t.defers(row) {
-			return indexDocument(ctx, t, row, document)
+			return t.indexDocument(ctx, row, document)
 		}
 	}
 	return nil
@@ -184,10 +187,11 @@ func (t Tables) RemoveOrphans(ctx context.Context) error {
 			return err
 		}
 	}
-	documents, err := orphanedRows(ctx, t, "embedding_fulltext_search_content")
+	copied, _ := copyOfDocuments(t.hasFullText)
+	documents, err := orphanedRows(ctx, t, copied)
 	for _, row := range documents {
 		if err == nil {
-			err = unindexDocument(ctx, t, row)
+			err = t.unindexDocument(ctx, row)
 		}
 	}
 	return err

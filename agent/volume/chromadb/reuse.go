@@ -55,7 +55,12 @@ func PreventReuse(ctx context.Context, db sqlite.Writer) error {
 
 // highestRow that has a record, or what is left of one.
 func highestRow(ctx context.Context, db sqlite.Reader) (highest int64, err error) {
-	for _, table := range []string{"embeddings", "embedding_metadata", "embedding_metadata_array", tableSparse, "embedding_fulltext_search_content"} {
+	hasFullText, err := HasFullText(ctx, db)
+	if err != nil {
+		return 0, err
+	}
+	documents, _ := copyOfDocuments(hasFullText)
+	for _, table := range []string{"embeddings", "embedding_metadata", "embedding_metadata_array", tableSparse, documents} {
 		exists, err := db.Has(ctx, table, "id")
 		row := int64(0)
 		if exists {

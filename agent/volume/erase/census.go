@@ -13,7 +13,9 @@ func cleanTables() []string {
 	return []string{
 		"embeddings", "embedding_metadata", "embedding_metadata_array", "embeddings_queue", "max_seq_id",
 		"embedding_fulltext_search_content", "embedding_fulltext_search_data", "embedding_fulltext_search_docsize",
-		"embedding_fulltext_search_idx", "embedding_fulltext_search_config",
+		"embedding_fulltext_search_idx", "embedding_fulltext_search_config", "embedding_fulltext_search",
+		"function_chroma_fulltext_content", "function_chroma_fulltext_data", "function_chroma_fulltext_docsize",
+		"function_chroma_fulltext_idx", "function_chroma_fulltext_config",
 		"embedding_metadata_sparse", "embedding_metadata_sparse_term", "collection_forks", "index_cleanup",
 		"collections", "collection_metadata", "segments", "segment_metadata", "databases", "tenants",
 		"embeddings_queue_config", "migrations", "acquire_write", "maintenance_log", "sqlite_sequence",

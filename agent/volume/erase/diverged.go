@@ -10,7 +10,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 )
 
-// Users also overwrite data with SQL, in the tables that the server reads. The log and the full-text index then still have the old values.
+// Users also overwrite data with SQL, in the tables that the server reads. The log and the copy of the documents then still have the old values.
 
 // followTables gives each record's only entry the metadata of the tables, where the two differ.
 func followTables(ctx context.Context, t chromadb.Tables, c *chromadb.Collection) error {

@@ -22,6 +22,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/repair"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
+	"github.com/function-chroma/function-chroma/agent/volume/tuning"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/report"
 )
@@ -168,7 +169,7 @@ func eraseRecords(ctx context.Context, db *sqlite.Stopped, host state.Host, keep
 	if err := db.Transaction(ctx, func() error { return errors.Join(deleted.Forget(ctx, tables), proveNoOrphans(ctx, db)) }); err != nil {
 		return nil, err
 	}
-	if err := chromadb.FollowDocuments(ctx, db); err != nil {
+	if err := errors.Join(tables.FollowDocuments(ctx), tuning.DropOldWords(ctx, db)); err != nil {
 		return nil, err
 	}
 	return left, chromadb.ReindexDocuments(ctx, db)

@@ -98,14 +98,25 @@ func spaceForErasure(ctx context.Context, db sqlite.Reader) (int64, error) {
 	if err != nil {
 		return 0, err
 	}
-	superfluous, fullText := int64(0), int64(0)
-	err = db.Each(ctx, func(row sqlite.Scanner) error { return row.Scan(&superfluous, &fullText) }, `SELECT
+	fullText, err := sizeOfFullText(ctx, db)
+	if err != nil {
+		return 0, err
+	}
+	superfluous, err := db.Number(ctx, `SELECT
 		(SELECT coalesce(sum(?1 + coalesce(length(vector), 0) + coalesce(octet_length(metadata), 0)), 0) FROM embeddings_queue) - ?1 * ?2 - ?3
-			- (SELECT coalesce(sum(octet_length(key) + coalesce(octet_length(string_value), 20) + 6), 0) FROM embedding_metadata),
-		(SELECT coalesce(sum(length(block)), 0) FROM embedding_fulltext_search_data)`, chromadb.EntryOverhead, u.Records, u.Vectors)
+			- (SELECT coalesce(sum(octet_length(key) + coalesce(octet_length(string_value), 20) + 6), 0) FROM embedding_metadata)`,
+		chromadb.EntryOverhead, u.Records, u.Vectors)
 	database := u.database - u.FreePages - max(0, superfluous)
 	growth := max(0, fullText-u.FreePages-max(0, superfluous))
 	return withMargin(growth + max(database, u.largestIndex, fullText)), err
+}
+
+// sizeOfFullText is 0 while that index is parked.
+func sizeOfFullText(ctx context.Context, db sqlite.Reader) (int64, error) {
+	if indexed, err := chromadb.HasFullText(ctx, db); err != nil || !indexed {
+		return 0, err
+	}
+	return db.Number(ctx, `SELECT sum(length(block)) FROM embedding_fulltext_search_data`)
 }
 
 // sizeOfFiles of all files on the volume, as far as they can be read. The journals do not count, because the next server writes them again.

@@ -113,15 +113,18 @@ func prepareData(
 		next.Copied = time.Now().UTC()
 	}
 
+	refusal = tune(ctx, db, options, admitted.opened.Last, checked)
+	if err := ctx.Err(); err != nil {
+		return v1alpha1.VolumeStatus{}, err
+	}
+	if refusal != nil {
+		return admitted.opened.Report(*refusal), nil
+	}
 	if options.Erase.Pending(last.Erased) {
 		next.Erased, next.Log = eraseIfKnown(ctx, db, options, admitted.opened.Last, checked)
 		if err := ctx.Err(); err != nil { // The state gets no result, so the next start continues the erasure.
 			return v1alpha1.VolumeStatus{}, err
 		}
-	}
-	// An erasure deletes all statistics, so the tuning comes after it.
-	if err := tune(ctx, db, options, checked); err != nil {
-		return v1alpha1.VolumeStatus{}, err
 	}
 	if checked.finished {
 		_ = watchEdits(ctx, db, edits, next)   // After a failure, the agent's own writes count as edits.

@@ -1,4 +1,5 @@
-// Package tuning gives Chroma's database the indexes that it lacks. No answer changes, because each statement has its own order.
+// Package tuning gives Chroma's database the indexes that it lacks, and parks the one that it never reads. No answer changes, because each
+// statement has its own order.
 package tuning
 
 import (
@@ -48,7 +49,8 @@ const quickRecords = 20_000
 // A Change is a list of statements.
 type Change []string
 
-// Plan only reads. The change is empty if the database needs none.
+// Plan only reads. The change is empty if the database needs none. For a stopped server, it leaves the full-text index to ParkFullText and
+// RestoreFullText.
 func Plan(ctx context.Context, db sqlite.Reader, level v1alpha1.Tuning, situation Situation) (Change, error) {
 	existing, err := existingIndexes(ctx, db)
 	if err != nil {
@@ -65,7 +67,11 @@ func Plan(ctx context.Context, db sqlite.Reader, level v1alpha1.Tuning, situatio
 	if large, err := db.Number(ctx, `SELECT EXISTS (SELECT 1 FROM embeddings LIMIT 1 OFFSET ?)`, quickRecords); err != nil || large > 0 {
 		return nil, err
 	}
-	return creation(existing, wanted), nil
+	if level == v1alpha1.TuningNone {
+		return nil, nil
+	}
+	parking, err := planParking(ctx, db, Running)
+	return slices.Concat(creation(existing, wanted), parking), err
 }
 
 func removal(existing []string, wanted map[string]string) (change Change) {
