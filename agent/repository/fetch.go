@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"slices"
 	"strings"
@@ -100,7 +99,7 @@ func (in *inspection) isWhole(ctx context.Context, b catalog.Backup) bool {
 }
 
 func (in *inspection) read(ctx context.Context, id string) {
-	in.whole[id] = in.repo.Dump(ctx, id, io.Discard) == nil
+	in.whole[id] = in.repo.readNeeded(ctx, id) == nil
 	if !in.whole[id] {
 		_, listErr := in.repo.SnapshotIDs(restic.WithConnectTimeout(ctx, ConnectTimeout))
 		in.storeFailed = listErr != nil

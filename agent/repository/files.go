@@ -23,7 +23,7 @@ func (r Repository) RestoreFiles(
 			return err
 		}
 	}
-	return r.Restore(ctx, from.ID, folder, progress)
+	return r.restoreNeeded(ctx, from.ID, folder, progress)
 }
 
 // findDatabase returns an error unless the top folder of a snapshot has the database.

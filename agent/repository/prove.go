@@ -21,7 +21,7 @@ func (r Repository) Prove(ctx context.Context, all catalog.Catalog, choice catal
 		}
 	}
 	return r.Fetch(ctx, chosen, filepath.Join(r.Scratch, "proof"), func() error {
-		if err := r.Dump(ctx, chosen.Snapshots()[0], io.Discard); err != nil || chosen.Steps == nil {
+		if err := r.readNeeded(ctx, chosen.Snapshots()[0]); err != nil || chosen.Steps == nil {
 			return err
 		}
 		return r.readSteps(ctx, choice, chosen.Steps.Snapshot)

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/restic"
+	"github.com/function-chroma/function-chroma/agent/volume/graphs"
 	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/internal/catalog"
 	"github.com/function-chroma/function-chroma/internal/transfer/archive"
@@ -44,7 +45,7 @@ func (r Repository) SaveUnverified(ctx context.Context, folder string, draft *ca
 }
 
 func filesOf(folder string, draft *catalog.Draft) restic.Files {
-	names := snapshot.Files()
+	names := append(snapshot.Files(), graphs.Names(folder)...)
 	if draft.ThroughAPI() {
 		names = archive.Files()
 	}

@@ -37,6 +37,12 @@ func (c Client) Restore(ctx context.Context, id, folder string, progress func(re
 	return c.stream(ctx, c.Scratch, &download{progress: progress}, "restore", id, "--no-lock", "--target="+folder)
 }
 
+// RestoreExcept is Restore without a name in the top folder.
+func (c Client) RestoreExcept(ctx context.Context, id, folder, name string, progress func(report.Progress)) error {
+	c.allCPUs = true
+	return c.stream(ctx, c.Scratch, &download{progress: progress}, "restore", id, "--no-lock", "--target="+folder, "--exclude=/"+name)
+}
+
 // RestoreMatching restores only the files in the top folder that match a pattern.
 func (c Client) RestoreMatching(ctx context.Context, id, folder, pattern string) error {
 	_, err := c.run(ctx, "restore", id, "--no-lock", "--target="+folder, "--include=/"+pattern)
@@ -50,8 +56,13 @@ func (c Client) ReadFile(ctx context.Context, id, name string) ([]byte, error) {
 
 // Dump writes the files of a snapshot as a tar archive. All bytes come from the store.
 func (c Client) Dump(ctx context.Context, id string, to io.Writer) error {
+	return c.DumpFile(ctx, id, "", to)
+}
+
+// DumpFile writes a file in the top folder of a snapshot. All bytes come from the store.
+func (c Client) DumpFile(ctx context.Context, id, name string, to io.Writer) error {
 	c.frugal = true // With its 64 MiB of recent data, it would need more memory than a backup.
-	return c.stream(ctx, c.Scratch, to, "dump", "--no-lock", "--no-cache", id, "/")
+	return c.stream(ctx, c.Scratch, to, "dump", "--no-lock", "--no-cache", id, "/"+name)
 }
 
 // Find returns the paths of the files with a name in a snapshot.

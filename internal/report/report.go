@@ -25,6 +25,8 @@ const (
 	// PathExport answers GET on the port for backups with a copy of the database. With an unknown format, it answers 501.
 	// A backup then reads the API of the server on this port.
 	PathExport = "/export"
+	// PathGraph answers GET on the port for backups with the links of the index that has a segment and a dimension.
+	PathGraph = "/graph"
 	// PathTenants answers GET on the port for backups with the names of all tenants. On Port, it answers only through
 	// a forwarded port.
 	PathTenants = "/tenants"

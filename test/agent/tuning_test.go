@@ -16,7 +16,7 @@ import (
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
-// tuningOf a folder has the kinds of its indexes.
+// tuningOf a folder has the kinds of its own and its parked indexes.
 func tuningOf(t testing.TB, folder string) string {
 	t.Helper()
 	db, err := sqlite.OpenRunning(t.Context(), folder)
@@ -26,13 +26,13 @@ func tuningOf(t testing.TB, folder string) string {
 	must(t, db.Each(t.Context(), func(row sqlite.Scanner) error {
 		name := ""
 		err := row.Scan(&name)
-		parts = append(parts, strings.Split(name, "_")[3])
+		parts = append(parts, name[strings.LastIndex(name, "_")+1:])
 		return err
-	}, `SELECT name FROM sqlite_schema WHERE name GLOB 'function_chroma_tuning_*' ORDER BY name`))
+	}, `SELECT name FROM sqlite_schema WHERE name GLOB 'function_chroma_tuning_*' OR name = 'function_chroma_fulltext' ORDER BY name`))
 	return fmt.Sprint(parts)
 }
 
-const untuned, tuned = "[]", "[booleans segments]"
+const untuned, tuned = "[]", "[fulltext booleans segments]"
 
 const withoutTuning = "--tuning=None"
 
@@ -74,7 +74,10 @@ func randomRequest(random *rand.Rand, of corpus) (route string, body object) {
 	if random.IntN(6) == 0 {
 		body["where_document"] = object{[]string{"$contains", "$not_contains"}[random.IntN(2)]: fmt.Sprintf("chapter%dx", random.IntN(5))}
 	}
-	switch random.IntN(12) {
+	switch random.IntN(13) {
+	case 12:
+		document := []string{"chapter1x", "before\x00chapter2x", "", "chapter3x 100%"}[random.IntN(4)]
+		return "update", object{"ids": []string{chunkID(random.IntN(100))}, "documents": []string{document}}
 	case 0:
 		return "delete", object{"where": object{"$and": []any{object{"source": fileName(random.IntN(10))}, randomFilter(random, 0)}}}
 	case 1:
@@ -164,6 +167,19 @@ func TestTuningFollowsEachStart(t *testing.T) {
 		}
 		wantTuning(t, folder, start.name, start.want)
 	}
+}
+
+// Chroma's reset drops each table, and runs all migrations again.
+func TestTunedFolderIsReset(t *testing.T) {
+	skip.Below(t, level.Merge)
+	folder := t.TempDir()
+	loadAlone(t, version, folder, func(chroma *client.Client) { corpus{chunks: 20, dimension: 4}.load(t, chroma, "small") })
+	prepare(t, folder, version)
+	wantTuning(t, folder, "before the reset", tuned)
+	chroma := client.New(server.Start(t, server.Require(t, version), server.Options{Volume: folder, Overlay: "allow_reset: true\n"}).URL)
+	must(t, chroma.Call(t.Context(), http.MethodPost, "/reset", nil, nil))
+	corpus{chunks: 20, dimension: 4}.load(t, chroma, "small")
+	wantTuning(t, folder, "after the reset", untuned)
 }
 
 // The tuning of a new volume, its removal and its return all happen within the steps of one full backup.

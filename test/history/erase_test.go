@@ -116,14 +116,19 @@ func (l leak) writeAndDelete(s *served) {
 func (l leak) wantSecrets() {
 	l.t.Helper()
 	copied := l.copyOf(l.folder) // SQLite empties the WAL when the test closes the database.
-	found, inFullText := l.secrets.search(l.t, copied), l.secrets.searchFullText(l.t, copied)
+	found := l.secrets.search(l.t, copied)
 	for _, kind := range l.secrets.kinds() {
 		// Only an index has normalized vectors.
 		if found[kind] == "" && (!strings.HasSuffix(kind, "normalized vector") || kind == "cosine, deleted: normalized vector") {
 			l.t.Errorf("before the erasure, want %q in a file", kind)
 		}
 	}
-	if len(inFullText) == 0 {
+}
+
+// wantTrigrams in a full-text index that is not parked.
+func (l leak) wantTrigrams() {
+	l.t.Helper()
+	if len(l.secrets.searchFullText(l.t, l.copyOf(l.folder))) == 0 {
 		l.t.Error("before the erasure, want deleted trigrams in the full-text index")
 	}
 }
@@ -164,8 +169,14 @@ func TestErasureLeavesNoDeletedData(t *testing.T) {
 		write func(l leak)
 	}{
 		"Usual":        {"1.5.9", true, func(l leak) { l.fill(); l.wantSecrets() }},
-		"OldestServer": {"1.1.1", true, func(l leak) { l.fill(); l.wantSecrets() }},
-		"WithoutLog":   {"1.5.9", false, leak.fill},
+		"OldestServer": {"1.1.1", true, func(l leak) { l.fill(); l.wantSecrets(); l.wantTrigrams() }},
+		"ParkedAtErasure": {"1.5.9", true, func(l leak) {
+			s := l.serve(l.folder)
+			l.writeAndDelete(s)
+			s.stop()
+			l.wantTrigrams()
+		}},
+		"WithoutLog": {"1.5.9", false, leak.fill},
 		"Chroma0": {"1.5.9", true, func(l leak) {
 			l.beginWithChroma0()
 			s := l.serve(l.folder)

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 	"os"
 	"strconv"
 	"strings"
@@ -19,6 +20,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/repository"
 	"github.com/function-chroma/function-chroma/agent/termination"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/graphs"
 	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -94,7 +96,7 @@ func (b Backup) save(ctx context.Context, to saver, out io.Writer) (*v1alpha1.Ba
 	if err != nil {
 		return nil, err
 	}
-	status, err := to.save(ctx, got.began, verifyCopy)
+	status, err := to.save(ctx, got.began, b.completeCopy)
 	if sqlite.IsMalformed(err) {
 		return nil, exit.With(report.CodeDamaged, b.reportDamage(ctx, err))
 	}
@@ -111,8 +113,8 @@ func (b Backup) reportDamage(ctx context.Context, damage error) error {
 	return fmt.Errorf("%w. The agent now checks the server's database, and reports damage in DataIntact", damage)
 }
 
-// verifyCopy says what the copy of a database restores.
-func verifyCopy(ctx context.Context, folder string) (contents catalog.Contents, size int64, err error) {
+// completeCopy of a database with its graphs, and say what it restores.
+func (b Backup) completeCopy(ctx context.Context, folder string) (contents catalog.Contents, size int64, err error) {
 	found, err := snapshot.Verify(ctx, folder)
 	if err != nil && len(found.Incomplete) == 0 { // Otherwise the copy still restores the other collections.
 		return contents, 0, err
@@ -129,7 +131,25 @@ func verifyCopy(ctx context.Context, folder string) (contents catalog.Contents, 
 	}
 	contents.Receipt.Contents = chromadb.ContentIn(ctx, folder)
 	contents.Set, err = repository.ListCollections(folder, found.All)
+	b.fetchGraphs(ctx, folder, found.Large)
 	return contents, found.Size, err
+}
+
+// fetchGraphs that the agent gives within RetryTimeout.
+func (b Backup) fetchGraphs(ctx context.Context, folder string, indexes []graphs.Index) {
+	ctx, cancel := context.WithTimeout(ctx, b.RetryTimeout)
+	defer cancel()
+	for _, index := range indexes {
+		query := url.Values{"segment": {index.Segment}, "dimension": {strconv.Itoa(index.Dimension)}}
+		response, err := b.agent().Request(ctx, http.MethodGet, report.PathGraph+"?"+query.Encode())
+		if err != nil {
+			return
+		}
+		if response.StatusCode == http.StatusOK {
+			graphs.Keep(folder, index, response.Body)
+		}
+		_ = response.Body.Close()
+	}
 }
 
 // throughAgent returns the API of the server, which the agent beside it relays.

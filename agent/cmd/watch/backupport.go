@@ -3,14 +3,19 @@ package watch
 import (
 	"bufio"
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httputil"
+	"path/filepath"
 	"runtime"
+	"strconv"
 	"time"
+	"uuid"
 
 	"github.com/function-chroma/function-chroma/agent/adminport"
 	"github.com/function-chroma/function-chroma/agent/backupport"
+	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
 	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
@@ -32,6 +37,7 @@ func (s *sidecar) serveBackups(ctx context.Context, log func(error)) {
 func (s *sidecar) forBackups() http.Handler {
 	routes := http.NewServeMux()
 	routes.HandleFunc("GET "+report.PathExport, s.export)
+	routes.HandleFunc("GET "+report.PathGraph, s.graph)
 	routes.HandleFunc("POST "+report.PathBackup, s.backedUp)
 	routes.HandleFunc("POST "+report.PathCheck, func(http.ResponseWriter, *http.Request) { s.suspect() })
 	routes.HandleFunc("GET "+report.PathTenants, s.tenants)
@@ -108,6 +114,19 @@ func (s *sidecar) export(response http.ResponseWriter, request *http.Request) {
 		http.Error(response, err.Error(), http.StatusConflict)
 	default:
 		panic(http.ErrAbortHandler) // The client sees that the copy is incomplete.
+	}
+}
+
+// graph of an index for a backup.
+func (s *sidecar) graph(response http.ResponseWriter, request *http.Request) {
+	segment, err := uuid.Parse(request.FormValue("segment"))
+	dimension, dimensionErr := strconv.Atoi(request.FormValue("dimension"))
+	out := &sender{to: response}
+	if err = errors.Join(err, dimensionErr); err == nil {
+		err = hnsw.SaveGraph(out, filepath.Join(s.Folder, segment.String()), dimension)
+	}
+	if err != nil && !out.began {
+		http.Error(response, err.Error(), http.StatusConflict)
 	}
 }
 

@@ -125,7 +125,7 @@ func (b *builder) writeVectors(records func(add func(id string, vector []byte) e
 	})
 }
 
-// link all elements, on all processors, with the good links of an old index.
+// link all elements, on all processors, with the good links of a saved graph or of an old index.
 func (b *builder) link(ctx context.Context, old string) (err error) {
 	file, err := os.Open(filepath.Join(b.folder, fileVectors))
 	if err != nil {
@@ -145,9 +145,7 @@ func (b *builder) link(ctx context.Context, old string) (err error) {
 	}
 	b.graph = newGraph(newPoints(b.Space, len(b.ids), b.Dimension, exact), b.M, b.EFConstruction)
 	_ = unix.Madvise(mapped, unix.MADV_RANDOM) // From now on, reading ahead would only displace the pages in use.
-	if err := b.reuse(old); err != nil {
-		return err
-	}
+	b.reuse(old)
 	order, next := b.graph.insertionOrder(), atomic.Int64{}
 	linked := newCounter(len(order), b.progress)
 	workers := errgroup.Group{}

@@ -3,9 +3,8 @@ package hnsw
 import (
 	"bufio"
 	"encoding/binary"
-	"errors"
 	"io"
-	"io/fs"
+	"iter"
 	"math"
 	"os"
 	"path/filepath"
@@ -15,54 +14,72 @@ import (
 // none is the number of no element.
 const none = math.MaxUint32
 
-// reuse the links on level 0 that an old index has. After a power failure, most of them are good. Only its largest file is read, and its
-// elements are found by their vectors, because every file can be old or torn. The elements that are not linked well need new links.
-func (b *builder) reuse(old string) error {
-	file, err := os.Open(filepath.Join(old, fileVectors))
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil
-	}
-	if err != nil {
-		return err
-	}
-	defer file.Close()
-	links, vector, size := b.sizes()
-	elements := func(each func(position int, element []byte)) error {
-		if _, err := file.Seek(0, io.SeekStart); err != nil {
-			return err
-		}
-		from, element := bufio.NewReaderSize(file, 1<<20), make([]byte, size)
-		for position := 0; ; position++ {
-			if _, err := io.ReadFull(from, element); errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-				return nil
-			} else if err != nil {
-				return err
+// An oldElement is in an old index, or in a saved graph. Its links are positions among the old elements, and are valid until the next one is read.
+type oldElement struct {
+	key     uint64
+	links   []uint32
+	deleted bool
+}
+
+// oldElements end at the first one that cannot be read. Build then links the others itself.
+type oldElements = iter.Seq[oldElement]
+
+// storedElements reads the largest file of an index, whose elements have room for most links.
+func storedElements(file io.Reader, most, dimension int) oldElements {
+	return func(yield func(oldElement) bool) {
+		from, element := bufio.NewReaderSize(file, 1<<20), make([]byte, 4*(1+most+dimension)+labelSize)
+		links, vector := make([]uint32, most), make([]float32, dimension)
+		for {
+			if _, err := io.ReadFull(from, element); err != nil {
+				return
 			}
-			each(position, element)
+			for i := range links {
+				links[i] = binary.LittleEndian.Uint32(element[4+4*i:])
+			}
+			for i := range vector {
+				vector[i] = float(element, 1+most+i)
+			}
+			if !yield(oldElement{key: keyOf(vector), links: links[:min(int(binary.LittleEndian.Uint16(element)), most)], deleted: element[2]&1 == 1}) {
+				return
+			}
 		}
 	}
-	keys := b.graph.keys()
+}
+
+// reuse the links on level 0 that a saved graph or an old index has. After a power failure, most of them are good. Only the largest file of
+// an index is read, and its elements are found by their vectors, because every file can be old or torn.
+func (b *builder) reuse(old string) {
+	if saved, err := os.Open(SavedGraph(old)); err == nil {
+		defer saved.Close()
+		b.graph.adoptAll(savedElements(saved))
+	} else if stored, err := os.Open(filepath.Join(old, fileVectors)); err == nil {
+		defer stored.Close()
+		b.graph.adoptAll(storedElements(stored, 2*b.M, b.Dimension))
+	}
+}
+
+// adoptAll old links. The elements that are not linked well need new links.
+func (g *graph) adoptAll(elements oldElements) {
+	keys := g.keys()
 	var now []uint32 // The new elements by their old positions.
-	if err := elements(func(_ int, element []byte) {
-		key := keyOf(Decode(element[links : links+vector]))
-		found, exists := keys[key]
+	for old := range elements {
+		found, exists := keys[old.key]
 		if !exists {
 			found = none
 		}
-		delete(keys, key) // Equal vectors have one old element each.
-		now = append(now, found)
-	}); err != nil {
-		return err
-	}
-	if err := elements(func(position int, element []byte) {
-		if position < len(now) && now[position] != none {
-			b.graph.adopt(now[position], element[:links], now)
+		delete(keys, old.key) // Equal vectors have one old element each.
+		if now = append(now, found); found != none {
+			for _, position := range old.links {
+				add(g.list(found, 0), position)
+			}
 		}
-	}); err != nil {
-		return err
 	}
-	b.graph.keepGoodLinks()
-	return nil
+	for _, element := range now {
+		if element != none {
+			g.adopt(element, now)
+		}
+	}
+	g.keepGoodLinks()
 }
 
 // keys returns the inserted elements by the keys of their vectors. A key of several different vectors leads to none.
@@ -82,17 +99,19 @@ func (g *graph) keys() map[uint64]uint32 {
 	return keys
 }
 
-// adopt the old list of an element. The element is linked if it has kept most of its links.
-func (g *graph) adopt(element uint32, old []byte, now []uint32) {
-	list, count := g.list(element, 0), min(int(binary.LittleEndian.Uint16(old)), 2*g.m)
-	for i := range count {
-		to := binary.LittleEndian.Uint32(old[4+4*i:])
+// adopt the list of an element, which has old positions. The element is linked if it has kept most of its links.
+func (g *graph) adopt(element uint32, now []uint32) {
+	list := g.list(element, 0)
+	old := linksIn(list)
+	list[0] = 0 // No link gets a later place than it had.
+	for _, to := range old {
 		if int(to) < len(now) && now[to] != none && now[to] != element && !slices.Contains(linksIn(list), now[to]) {
 			add(list, now[to])
 		}
 	}
 	kept := int(list[0])
-	g.linked[element] = kept > g.m/4 && 2*kept > count
+	clear(list[1+kept:])
+	g.linked[element] = kept > g.m/4 && 2*kept > len(old)
 }
 
 // keepGoodLinks drops all old links if they are too few or too bad for the searches that insert the other elements.

@@ -12,6 +12,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/brake"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/erase"
+	"github.com/function-chroma/function-chroma/agent/volume/graphs"
 	"github.com/function-chroma/function-chroma/agent/volume/loss"
 	"github.com/function-chroma/function-chroma/agent/volume/needs"
 	"github.com/function-chroma/function-chroma/agent/volume/repair"
@@ -99,7 +100,11 @@ func prepareData(
 
 	_ = brake.Remove(ctx, db)               // It would also stop the repairs.
 	edits, _ := chromadb.ReadEdits(ctx, db) // The check reports a damaged database.
+	graphs.MakeRoom(db.Folder())
 	checked := check(ctx, db, options, last, starts)
+	if ctx.Err() == nil { // Otherwise the next start needs them.
+		graphs.Discard(db.Folder())
+	}
 	next := state.State{
 		Lasting: last.LastingOn(options.Host),
 		Record:  admitted.opened.Allow(options.Wanted), Lineage: storedLineage(db.Folder()),

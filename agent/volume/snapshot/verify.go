@@ -12,6 +12,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/brake"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/graphs"
 	"github.com/function-chroma/function-chroma/agent/volume/log"
 	"github.com/function-chroma/function-chroma/agent/volume/repair"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
@@ -36,6 +37,8 @@ type Contents struct {
 	Incomplete []string
 	// All collections.
 	All []chromadb.Collection
+	// Large indexes are worth saving their graphs.
+	Large []graphs.Index
 	// History are the times that the copy restores. Empty: only Rewind can find them out.
 	History coverage.Span
 	// Copied is a time before which the copy has all writes. Zero: its agent was too old to say.
@@ -84,6 +87,9 @@ func Verify(ctx context.Context, folder string) (found Contents, err error) {
 	found.Copied = s.Copied
 	for _, c := range inspection.Collections {
 		found.Records, found.All = found.Records+c.Records, append(found.All, c.Collection)
+		if index := (graphs.Index{Segment: c.VectorSegment, Records: c.Records, Dimension: c.Dimension}); index.IsWorthSaving() {
+			found.Large = append(found.Large, index)
+		}
 		if complete, err := restores(ctx, v, c, edits); err != nil {
 			return found, err
 		} else if !complete {
