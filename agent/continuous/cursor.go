@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/repository"
-	"github.com/function-chroma/function-chroma/agent/volume/brake"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/log"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
@@ -189,12 +188,6 @@ func isWatched(ctx context.Context, db sqlite.Reader, s state.State) (bool, erro
 	}
 	edits, err := chromadb.ReadEdits(ctx, db)
 	return edits.Watched && !edits.Any(), err
-}
-
-// hashOfSchema leaves out indexes, statistics and the brake, because a step applies with and without them.
-func hashOfSchema(ctx context.Context, db sqlite.Reader) (string, error) {
-	return hashOf(ctx, db, `SELECT sql FROM sqlite_schema
-		WHERE type IN ('table', 'trigger') AND name NOT GLOB 'sqlite_stat*' AND name NOT GLOB ? ORDER BY name`, brake.Names)
 }
 
 func anchorOf(ctx context.Context, db sqlite.Reader, p position) (string, error) {
