@@ -26,7 +26,7 @@ const parking = `PRAGMA legacy_alter_table = ON;
 	ALTER TABLE function_chroma_fulltext_data RENAME TO function_chroma_old_words;
 	CREATE TABLE function_chroma_fulltext_content (id INTEGER PRIMARY KEY, c0);
 	CREATE TABLE function_chroma_fulltext_data (id INTEGER PRIMARY KEY, block BLOB);
-	INSERT INTO function_chroma_fulltext_data SELECT * FROM function_chroma_old_words WHERE id <= 10;
+	INSERT INTO function_chroma_fulltext_data SELECT id, block FROM function_chroma_old_words WHERE id <= 10;
 	INSERT INTO function_chroma_fulltext (function_chroma_fulltext) VALUES ('rebuild')`
 
 // unparking also works after a user has dropped the parked index.

@@ -20,7 +20,7 @@ const createFullText = `CREATE VIRTUAL TABLE embedding_fulltext_search USING fts
 func withFullText(t *testing.T) *sqlite.Stopped {
 	t.Helper()
 	db := newDatabase(t, documents)
-	run(t, db, createFullText+`; CREATE VIEW of_user AS SELECT * FROM embedding_fulltext_search`)
+	run(t, db, createFullText+`; CREATE VIEW of_user AS SELECT string_value FROM embedding_fulltext_search`)
 	return db
 }
 

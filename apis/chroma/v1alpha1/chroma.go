@@ -261,8 +261,8 @@ type Storage struct {
 	// +kubebuilder:default=true
 	KeepLog *bool `json:"keepLog,omitempty"`
 
-	// Tuning says what the agent adds to the SQLite database to speed up requests. It changes no answer. Standard adds
-	// indexes, and LargeCollection means the same. None removes them. A change takes effect at the next restart. Default: Standard.
+	// Tuning says how the agent changes the SQLite database to speed up requests. It changes no answer. Standard adds indexes, and turns
+	// off the unused full-text index. LargeCollection means the same, and None undoes it. A change takes effect at the next restart. Default: Standard.
 	// +optional
 	Tuning Tuning `json:"tuning,omitempty"`
 

@@ -12,10 +12,10 @@ type data struct {
 	vectors, dimension, documentBytes, collections int64
 }
 
-// A vector is on the disk twice, in the log and in the index. A document is also in the index for full-text search.
-// BenchmarkSize in agent measures this.
+// A vector is on the disk twice, in the log and in the index. A document is in the log, in two tables and in an SQL index.
+// BenchmarkSize in test/agent measures this.
 const (
-	diskOfNumber, diskOfDocumentByte, diskOfRecord = 8, 11, 1300
+	diskOfNumber, diskOfDocumentByte, diskOfRecord = 8, 7, 1300
 	// The files of a new index have room for 100 vectors.
 	diskOfCollection, diskOfCollectionDimension = 35_000, 400
 	// diskReserve leaves room for the history and for a compaction.
