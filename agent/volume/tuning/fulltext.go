@@ -18,11 +18,11 @@ import (
 // A view of the documents in embedding_metadata would also save the copy. But a view breaks Chroma's reset, and each migration that renames a table.
 
 // parking needs no DROP, which is impossible beside the server. The words go to a table of their own, because deleting them can take long.
-// Without the pragma, SQLite would also change the views and triggers of users that name the index.
+// Without the pragma, SQLite would also change the views and triggers of users that name the index. A column gets its new name only while those work.
 const parking = `PRAGMA legacy_alter_table = ON;
+	ALTER TABLE embedding_fulltext_search_content RENAME c0 TO string_value;
 	ALTER TABLE embedding_fulltext_search RENAME TO function_chroma_fulltext;
 	ALTER TABLE function_chroma_fulltext_content RENAME TO embedding_fulltext_search;
-	ALTER TABLE embedding_fulltext_search RENAME c0 TO string_value;
 	ALTER TABLE function_chroma_fulltext_data RENAME TO function_chroma_old_words;
 	CREATE TABLE function_chroma_fulltext_content (id INTEGER PRIMARY KEY, c0);
 	CREATE TABLE function_chroma_fulltext_data (id INTEGER PRIMARY KEY, block BLOB);
@@ -33,9 +33,9 @@ const parking = `PRAGMA legacy_alter_table = ON;
 const unparking = `PRAGMA legacy_alter_table = ON;
 	CREATE VIRTUAL TABLE IF NOT EXISTS function_chroma_fulltext USING fts5(string_value, tokenize='trigram');
 	DROP TABLE IF EXISTS function_chroma_fulltext_content;
-	ALTER TABLE embedding_fulltext_search RENAME string_value TO c0;
 	ALTER TABLE embedding_fulltext_search RENAME TO function_chroma_fulltext_content;
-	ALTER TABLE function_chroma_fulltext RENAME TO embedding_fulltext_search`
+	ALTER TABLE function_chroma_fulltext RENAME TO embedding_fulltext_search;
+	ALTER TABLE embedding_fulltext_search_content RENAME string_value TO c0`
 
 const dropOldWords = `DROP TABLE IF EXISTS function_chroma_old_words`
 
