@@ -6365,8 +6365,8 @@ spec:
                       rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*)?$')
                   tuning:
                     description: |-
-                      Tuning says what the agent adds to the SQLite database to speed up requests. It changes no answer. Standard adds
-                      indexes, and LargeCollection means the same. None removes them. A change takes effect at the next restart. Default: Standard.
+                      Tuning says how the agent changes the SQLite database to speed up requests. It changes no answer. Standard adds indexes, and turns
+                      off the unused full-text index. LargeCollection means the same, and None undoes it. A change takes effect at the next restart. Default: Standard.
                     enum:
                     - None
                     - Standard

@@ -13,13 +13,13 @@ func TestSizes(t *testing.T) {
 	}{
 		"One":        {data{1, 2, 0, 1}, [2]string{"512Mi", "1Gi"}},
 		"Small":      {data{100_000, 384, 500, 1}, [2]string{"768Mi", "2Gi"}},
-		"WholeGi":    {data{200_000, 384, 500, 1}, [2]string{"1Gi", "4Gi"}},
-		"BetweenGi":  {data{500_000, 384, 500, 1}, [2]string{"1792Mi", "10Gi"}},
-		"Million":    {data{1_000_000, 768, 500, 1}, [2]string{"5Gi", "25Gi"}},
-		"Documents":  {data{1_000_000, 768, 4000, 1}, [2]string{"5Gi", "96Gi"}},
+		"WholeGi":    {data{200_000, 384, 500, 1}, [2]string{"1Gi", "3Gi"}},
+		"BetweenGi":  {data{500_000, 384, 500, 1}, [2]string{"1792Mi", "8Gi"}},
+		"Million":    {data{1_000_000, 768, 500, 1}, [2]string{"5Gi", "21Gi"}},
+		"Documents":  {data{1_000_000, 768, 4000, 1}, [2]string{"5Gi", "67Gi"}},
 		"Many":       {data{750, 384, 500, 150}, [2]string{"1Gi", "1Gi"}},
 		"ManyWide":   {data{5000, 3072, 0, 5000}, [2]string{"18Gi", "13Gi"}},
-		"TenMillion": {data{10_000_000, 1536, 500, 1}, [2]string{"79Gi", "356Gi"}},
+		"TenMillion": {data{10_000_000, 1536, 500, 1}, [2]string{"79Gi", "319Gi"}},
 	}
 	for name, tc := range cases {
 		if diff := cmp.Diff(tc.want, [2]string{tc.data.memory(), tc.data.disk()}); diff != "" {
