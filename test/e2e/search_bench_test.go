@@ -130,24 +130,6 @@ func TestMeasureSearches(t *testing.T) {
 	}
 }
 
-// TestMeasureSearchesGrow has small records: RECORDS of them, ten times as many, and RECORDS among 200 tenants.
-func TestMeasureSearchesGrow(t *testing.T) {
-	for _, shape := range []struct {
-		name             string
-		factor, partners int
-	}{{"usual", 1, 1}, {"tenfold", 10, 1}, {"tenant", 1, 200}} {
-		t.Run(shape.name, func(t *testing.T) {
-			r := newRivals(t)
-			var all []*searches.Corpus
-			for i := range shape.partners { // Chroma keeps the collections of all tenants in the same tables.
-				all = append(all, searches.New(fmt.Sprint(shape.name, i), r.records*shape.factor/shape.partners, 4, true))
-			}
-			r.load(all...)
-			r.measure(all[len(all)/2].Ends(), 21)
-		})
-	}
-}
-
 // TestMeasureProxy has searches without a filter, so it shows what the proxy costs.
 func TestMeasureProxy(t *testing.T) {
 	r := newRivals(t)

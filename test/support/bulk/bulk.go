@@ -6,6 +6,7 @@ import (
 	"context"
 	"database/sql"
 	"encoding/binary"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"math"
@@ -72,6 +73,25 @@ func SmallRecords(ctx context.Context, chroma *client.Client, folder, name strin
 type shape struct {
 	id, document func(record int) string
 	vector       func(record int) []float32
+	// metadata has only texts. Either it or the document is nil.
+	metadata func(record int) map[string]any
+}
+
+// WithMetadata is Collection for records without a document, whose metadata has only texts.
+func WithMetadata(
+	ctx context.Context, chroma *client.Client, folder string, wanted client.Collection, records int,
+	id func(record int) string, vector func(record int) []float32, metadata func(record int) map[string]any,
+) error {
+	_, err := fill(ctx, chroma, folder, wanted, records, shape{id: id, vector: vector, metadata: metadata})
+	return err
+}
+
+// logged returns the metadata of a record as the log has it.
+func (s shape) logged(record int) ([]byte, error) {
+	if s.metadata != nil {
+		return json.Marshal(s.metadata(record))
+	}
+	return json.Marshal(map[string]string{"chroma:document": s.document(record)})
 }
 
 func fill(ctx context.Context, chroma *client.Client, folder string, wanted client.Collection, records int, of shape) (id string, err error) {
@@ -79,7 +99,12 @@ func fill(ctx context.Context, chroma *client.Client, folder string, wanted clie
 	if err != nil {
 		return "", err
 	}
-	first := client.Records{IDs: []string{of.id(0)}, Embeddings: [][]float32{of.vector(0)}, Documents: []*string{new(of.document(0))}}
+	first := client.Records{IDs: []string{of.id(0)}, Embeddings: [][]float32{of.vector(0)}}
+	if of.metadata != nil {
+		first.Metadatas = []map[string]any{of.metadata(0)}
+	} else {
+		first.Documents = []*string{new(of.document(0))}
+	}
 	if err := chroma.Add(ctx, collection.ID, first); err != nil {
 		return "", err
 	}
@@ -117,11 +142,11 @@ func insert(ctx context.Context, database *sql.DB, collection string, from, to i
 	defer log.Close()
 	for record := from; record < to; record++ {
 		vector, err := binary.Append(nil, binary.LittleEndian, of.vector(record))
-		if err != nil {
+		metadata, failed := of.logged(record)
+		if err := errors.Join(err, failed); err != nil {
 			return err
 		}
-		if _, err := log.ExecContext(ctx, "persistent://default/default/"+collection, of.id(record),
-			vector, `{"chroma:document":"`+of.document(record)+`"}`); err != nil {
+		if _, err := log.ExecContext(ctx, "persistent://default/default/"+collection, of.id(record), vector, string(metadata)); err != nil {
 			return err
 		}
 	}
@@ -130,8 +155,9 @@ func insert(ctx context.Context, database *sql.DB, collection string, from, to i
 			SELECT s.id, q.id, q.seq_id, q.created_at FROM segments s, embeddings_queue q
 			WHERE s.collection = :collection AND s.scope = 'METADATA' AND q.seq_id > :logged;
 		INSERT INTO embedding_metadata (id, key, string_value)
-			SELECT e.id, 'chroma:document', q.metadata ->> 'chroma:document' FROM embeddings e JOIN embeddings_queue q USING (seq_id) WHERE e.id > :stored;
-		INSERT INTO embedding_fulltext_search (rowid, string_value) SELECT id, string_value FROM embedding_metadata WHERE id > :stored;
+			SELECT e.id, j.key, j.value FROM embeddings e JOIN embeddings_queue q USING (seq_id), json_each(q.metadata) j WHERE e.id > :stored;
+		INSERT INTO embedding_fulltext_search (rowid, string_value) SELECT id, string_value FROM embedding_metadata
+			WHERE id > :stored AND +key = 'chroma:document';
 		INSERT OR REPLACE INTO max_seq_id (segment_id, seq_id)
 			SELECT id, (SELECT max(seq_id) FROM embeddings_queue) FROM segments WHERE collection = :collection`,
 		sql.Named("collection", collection), sql.Named("logged", logged), sql.Named("stored", stored)); err != nil {

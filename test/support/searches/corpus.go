@@ -12,6 +12,7 @@ import (
 
 	"github.com/tphakala/simd/f32"
 
+	"github.com/function-chroma/function-chroma/test/support/bulk"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
 
@@ -107,7 +108,7 @@ func hasRareWord(chunk int) bool { return randomOf(chunk, 5).IntN(20) == 0 }
 
 // Chunk with a number. Its document has 800 bytes.
 func (c *Corpus) Chunk(number int) Chunk {
-	chunk := Chunk{ID: fmt.Sprint("chunk-", number), Vector: c.vectors[number], Metadata: map[string]any{}}
+	chunk := Chunk{ID: idOf(number), Vector: c.vectors[number], Metadata: map[string]any{}}
 	keys := []string{"file", "lang", "user", "created", "shelf", "topic"}
 	if c.Bare {
 		keys = keys[:2]
@@ -115,19 +116,34 @@ func (c *Corpus) Chunk(number int) Chunk {
 	for _, key := range keys {
 		chunk.Metadata[key] = c.valueOf(key, number)
 	}
+	if c.Bare {
+		return chunk
+	}
 	text, frequency := &strings.Builder{}, rand.NewZipf(randomOf(number, 6), 1.1, 2, 19_999)
-	for !c.Bare && text.Len() < 800 {
+	for text.Len() < 800 {
 		text.WriteString(strconv.FormatUint(frequency.Uint64()*2654435761%(1<<30), 36) + " ")
 	}
-	if chunk.Document = text.String(); !c.Bare && hasRareWord(number) {
+	if chunk.Document = text.String(); hasRareWord(number) {
 		chunk.Document = chunk.Document[:400] + rareWord + chunk.Document[400:]
 	}
 	return chunk
 }
 
+func (c *Corpus) collection() client.Collection {
+	return client.Collection{Name: c.Name, Configuration: []byte(`{"hnsw": {"space": "cosine"}}`)}
+}
+
+// Write a bare corpus into the folder of a server with SQL. The agent must then build its index. Chroma would need hours for a million records.
+func (c *Corpus) Write(ctx context.Context, chroma *client.Client, folder string) error {
+	return bulk.WithMetadata(ctx, chroma, folder, c.collection(), c.Count, idOf,
+		func(chunk int) []float32 { return c.vectors[chunk] }, func(chunk int) map[string]any { return c.Chunk(chunk).Metadata })
+}
+
+func idOf(chunk int) string { return fmt.Sprint("chunk-", chunk) }
+
 // Load a corpus into a new collection with Chroma's default index.
 func (c *Corpus) Load(ctx context.Context, into *client.Client) error {
-	collection, err := into.CreateCollection(ctx, client.Collection{Name: c.Name, Configuration: []byte(`{"hnsw": {"space": "cosine"}}`)})
+	collection, err := into.CreateCollection(ctx, c.collection())
 	for first := 0; first < c.Count && err == nil; first += 1000 {
 		var records client.Records
 		for i := first; i < min(c.Count, first+1000); i++ {
@@ -156,7 +172,7 @@ func (c *Corpus) Nearest(s Search) (ids []string) {
 	}
 	slices.SortFunc(matches, func(a, b measured) int { return cmp.Compare(b.closeness, a.closeness) })
 	for _, one := range matches[:min(Results, len(matches))] {
-		ids = append(ids, fmt.Sprint("chunk-", one.chunk))
+		ids = append(ids, idOf(one.chunk))
 	}
 	return ids
 }
