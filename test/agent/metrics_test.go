@@ -63,6 +63,10 @@ chroma_database_free_bytes N
 # HELP chroma_deleted_index_memory_bytes Estimate of the memory that deleted collections still hold.
 # TYPE chroma_deleted_index_memory_bytes gauge
 chroma_deleted_index_memory_bytes 0
+# HELP chroma_filtered_searches_total Number of searches with a filter, by who has answered: agent or server.
+# TYPE chroma_filtered_searches_total counter
+chroma_filtered_searches_total{by="agent"} 0
+chroma_filtered_searches_total{by="server"} 0
 # HELP chroma_history_shortened Whether the agent has shortened the history for lack of space.
 # TYPE chroma_history_shortened gauge
 chroma_history_shortened 0
