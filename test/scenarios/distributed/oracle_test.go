@@ -54,7 +54,7 @@ func newOracle(t failure, s *system) *oracle {
 		tiers: map[string]chart.Tier{}, roles: map[string]map[string]bool{},
 	}
 	for _, version := range distributed.Versions() {
-		o.roles[version.Commit] = map[string]bool{}
+		o.roles[version.Commit] = map[string]bool{v1alpha1.RoleNetworkPolicy: true} // The chart has all others.
 		for _, object := range objectsOf(version) {
 			o.roles[version.Commit][object.Role] = true
 			if object.Tier >= chart.TierSysDB {
