@@ -231,6 +231,12 @@ func (f filtering) compare(deletes bool) (isCorrected bool) {
 	// The vector of a record is its number, so the nearest are the first. The index finds them all.
 	results := []int{3, 10, 500}[f.IntN(3)]
 	same("a search", all[:min(results, len(all))], f.ids(f.proxy, "query", fields+fmt.Sprint(`,"query_embeddings":[[-1,0]],"n_results":`, results)))
+	// The agent then sends an empty list of IDs, which must not stand for all records.
+	if others := slices.DeleteFunc(f.all(), func(id string) bool { return slices.Contains(all, id) }); deletes && len(others) > 0 {
+		other, _ := json.Marshal(others[:1])
+		f.ids(f.proxy, "delete", fields+`,"ids":`+string(other))
+		same("the rest after a delete of an ID that does not match", f.all(), f.ids(f.direct, "get", `"include":[]`))
+	}
 	if deletes && len(all) < len(f.model)/8 {
 		f.ids(f.proxy, "delete", fields)
 		maps.DeleteFunc(f.model, func(id string, _ map[filter.Field][]filter.Value) bool { return slices.Contains(all, id) })
