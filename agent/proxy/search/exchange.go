@@ -29,7 +29,7 @@ const (
 	mostOfNeighbors, mostOfAnswers = 24 << 20, 32 << 20
 	// largestUnbudgeted needs no share of them, so no other client can keep it waiting. Its connection already uses more memory.
 	largestUnbudgeted = buffer.LargestPart
-	// longestWait for a share is longer than the longestStall, after which a client that reads nothing loses its answer.
+	// longestWait for a share is longer than the longestStall, after which the agent ends an answer that its client has stopped reading.
 	longestWait, longestStall = 30 * time.Second, 20 * time.Second
 )
 

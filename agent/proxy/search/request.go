@@ -29,7 +29,7 @@ const usualResults = 10
 // mostBrackets limit the depth of a request, because checking it takes stack for each level.
 const mostBrackets = 10_000
 
-// fieldsOf an object, as JSON. They are not valid if the object has a field twice, or one that is not known.
+// fieldsOf an object, as JSON. They are not valid if the object has a repeated or unknown field.
 //
 // This package uses gjson, because it skips a list of numbers without checking each one. With encoding/json/jsontext,
 // the agent needed half as much CPU time again for a search.

@@ -45,7 +45,7 @@ func Keep(folder string, of Index, graph io.Reader) {
 	_ = os.Remove(filepath.Dir(path)) // It stays if it has another graph.
 }
 
-// Names of what the folder of a backup has of graphs.
+// Names returns the folder of the graphs, if a backup has it.
 func Names(folder string) []string {
 	if _, err := os.Stat(filepath.Join(folder, hnsw.GraphsFolder)); err != nil {
 		return nil

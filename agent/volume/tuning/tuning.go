@@ -1,4 +1,4 @@
-// Package tuning gives Chroma's database the indexes that it lacks, and parks the one that it never reads. No answer changes, because each
+// Package tuning gives Chroma's database the indexes that it lacks, and parks its unused full-text index. No answer changes, because each
 // statement has its own order.
 package tuning
 
