@@ -333,6 +333,9 @@ BENCH.plugin = E2E_BIN=$(BIN) $(ONCE) -tags tools -bench . ./test/apiserver
 NEEDS.plugin = $(BIN)/etcd $(BIN)/kube-apiserver
 BENCH.searches = PGVECTOR=$(CACHE)/pgvector $(ON_CLUSTER) RUN='$(or $(RUN),^TestMeasureSearches)'
 NEEDS.searches = $(CACHE)/pgvector/bin/postgres
+BENCH.imports = $(ON_CLUSTER) RUN=^TestMeasureImports
+BENCH.million = RECORDS=$(or $(RECORDS),1000000) $(ONCE) -bench '^BenchmarkLargeImport$$' ./test/agent
+NEEDS.million = $(RESTIC) $(VERSITYGW)
 BENCH.backup = $(ON_CLUSTER) RUN=^TestMeasureBackup
 BENCH.continuous = $(ON_CLUSTER) RUN=^TestMeasureContinuous
 BENCH.traffic = $(ON_CLUSTER) RUN=^TestMeasureTraffic
@@ -340,7 +343,7 @@ BENCH.sizes = $(ON_CLUSTER) RUN=^TestMeasureSizes
 BENCH.prompt = $(ON_CLUSTER) RUN=^TestMeasurePrompt
 
 .PHONY: bench
-bench: $(NEEDS.$(BENCH)) ## Run the Go benchmarks, or RUN=BenchmarkAdd, or BENCH=index, requests, copy, plugin, searches, backup, continuous, traffic, sizes or prompt.
+bench: $(NEEDS.$(BENCH)) ## Run the Go benchmarks, or RUN=BenchmarkAdd, or BENCH=index, requests, copy, plugin, searches, imports, million, backup, continuous, traffic, sizes or prompt.
 	$(or $(BENCH.$(or $(BENCH),go)),$(error There is no BENCH $(BENCH): see make help))
 
 .PHONY: clean

@@ -33,13 +33,17 @@ type rivals struct {
 	records int
 }
 
-func newRivals(t *testing.T) rivals {
+func newSceneOfRivals(t *testing.T, volumes int) *scene {
 	t.Helper()
 	if world.node == nil {
-		skip.CannotRunf(t, "make bench BENCH=searches runs this measurement on its own node")
+		skip.CannotRunf(t, "make bench runs this measurement on its own node")
 	}
+	return newScene(t, volumes)
+}
+
+func newRivals(s *scene) rivals {
+	s.Helper()
 	records, err := strconv.Atoi(cmp.Or(os.Getenv("RECORDS"), "100000"))
-	s := newScene(t, 2)
 	s.must(err)
 	s.apply(manifest("shortest", "1.5.9", nil))
 	s.waitReady("shortest", "1.5.9") // Later, Crossplane could choose the second Composition for it.
@@ -47,7 +51,7 @@ func newRivals(t *testing.T) rivals {
 	s.apply(manifest("alone", "1.5.9", func(spec map[string]any) { spec["crossplane"] = fields{"compositionRef": fields{"name": bare}} }))
 	s.waitReady("alone", "1.5.9")
 	if objects.AgentOf(s.pod("alone")) != nil || objects.AgentOf(s.pod("shortest")) == nil {
-		t.Fatal("want an agent in the Pod of the shortest manifest only")
+		s.Fatal("want an agent in the Pod of the shortest manifest only")
 	}
 	return rivals{s, records}
 }
@@ -101,7 +105,7 @@ func (r rivals) measure(cases []searches.Case, rounds int, more ...searches.Serv
 
 // TestMeasureSearches also runs pgvector. With UPDATE=1, it draws the picture of the README.
 func TestMeasureSearches(t *testing.T) {
-	r := newRivals(t)
+	r := newRivals(newSceneOfRivals(t, 2))
 	large, small := searches.New("large", r.records, 384, false), searches.New("small", 500, 384, false)
 	r.load(small, large)
 	rows := r.measure(slices.Concat(large.Filtered(), []searches.Case{large.Far(), large.Unfiltered()}), 41, r.startPgvector(large))
@@ -132,7 +136,7 @@ func TestMeasureSearches(t *testing.T) {
 
 // TestMeasureProxy has searches without a filter, so it shows what the proxy costs.
 func TestMeasureProxy(t *testing.T) {
-	r := newRivals(t)
+	r := newRivals(newSceneOfRivals(t, 2))
 	large, small := searches.New("large", r.records, 384, false), searches.New("small", 500, 384, false)
 	r.load(small, large)
 	r.measure([]searches.Case{small.Unfiltered(), large.Unfiltered()}, 1001)

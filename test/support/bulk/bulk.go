@@ -9,6 +9,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"math"
 	"math/rand/v2"
 	"path/filepath"
@@ -51,64 +52,64 @@ func Document(record int) string {
 // Collection with a number of records, whose IDs are their numbers. The server on the folder writes the first one. It does not know the
 // others, so only a restored copy serves them.
 func Collection(ctx context.Context, chroma *client.Client, folder, name string, records int) (id string, err error) {
-	return fill(ctx, chroma, folder, client.Collection{Name: name}, records, shape{id: strconv.Itoa, vector: Vector, document: Document})
+	return Write(ctx, chroma, folder, client.Collection{Name: name}, records, func(record int) Record {
+		return Record{ID: strconv.Itoa(record), Vector: Vector(record), Document: Document(record)}
+	})
 }
 
 // SmallRecords is Collection with IDs of 36 characters, short vectors and documents, and an index that is quick to build.
 func SmallRecords(ctx context.Context, chroma *client.Client, folder, name string, records int) (id string, err error) {
 	wanted := client.Collection{Name: name, Configuration: []byte(`{"hnsw": {"ef_construction": 8, "max_neighbors": 4}}`)}
-	return fill(ctx, chroma, folder, wanted, records, shape{
-		id: func(record int) string {
-			return fmt.Sprintf("%016x-%019d", rand.NewPCG(uint64(record), 4).Uint64(), record)
-		},
-		vector: func(record int) []float32 {
-			random := rand.New(rand.NewPCG(uint64(record), 5))
-			return []float32{random.Float32(), random.Float32(), random.Float32(), random.Float32()}
-		},
-		document: strconv.Itoa,
+	return Write(ctx, chroma, folder, wanted, records, func(record int) Record {
+		random := rand.New(rand.NewPCG(uint64(record), 5))
+		return Record{
+			ID:     fmt.Sprintf("%016x-%019d", rand.NewPCG(uint64(record), 4).Uint64(), record),
+			Vector: []float32{random.Float32(), random.Float32(), random.Float32(), random.Float32()}, Document: strconv.Itoa(record),
+		}
 	})
 }
 
-// A shape gives the parts of a record from its number.
-type shape struct {
-	id, document func(record int) string
-	vector       func(record int) []float32
-	// metadata has only texts. Either it or the document is nil.
-	metadata func(record int) map[string]any
+// A Record has no document if that is empty. Its metadata has only texts and integers.
+type Record struct {
+	ID       string
+	Vector   []float32
+	Document string
+	Metadata map[string]any
 }
 
-// WithMetadata is Collection for records without a document, whose metadata has only texts.
-func WithMetadata(
-	ctx context.Context, chroma *client.Client, folder string, wanted client.Collection, records int,
-	id func(record int) string, vector func(record int) []float32, metadata func(record int) map[string]any,
-) error {
-	_, err := fill(ctx, chroma, folder, wanted, records, shape{id: id, vector: vector, metadata: metadata})
-	return err
-}
-
-// logged returns the metadata of a record as the log has it.
-func (s shape) logged(record int) ([]byte, error) {
-	if s.metadata != nil {
-		return json.Marshal(s.metadata(record))
+// AddTo the records of a request, which either all have a document or have none.
+func (r Record) AddTo(records *client.Records) {
+	records.IDs, records.Embeddings = append(records.IDs, r.ID), append(records.Embeddings, r.Vector)
+	if r.Document != "" {
+		records.Documents = append(records.Documents, &r.Document)
 	}
-	return json.Marshal(map[string]string{"chroma:document": s.document(record)})
+	if r.Metadata != nil {
+		records.Metadatas = append(records.Metadatas, r.Metadata)
+	}
 }
 
-func fill(ctx context.Context, chroma *client.Client, folder string, wanted client.Collection, records int, of shape) (id string, err error) {
+// logged returns the metadata as the log has it.
+func (r Record) logged() ([]byte, error) {
+	all := map[string]any{}
+	if maps.Copy(all, r.Metadata); r.Document != "" {
+		all["chroma:document"] = r.Document
+	}
+	return json.Marshal(all)
+}
+
+// Write is Collection for any records.
+func Write(ctx context.Context, chroma *client.Client, folder string, wanted client.Collection, records int, of func(int) Record) (id string, err error) {
 	collection, err := chroma.CreateCollection(ctx, wanted)
 	if err != nil {
 		return "", err
 	}
-	first := client.Records{IDs: []string{of.id(0)}, Embeddings: [][]float32{of.vector(0)}}
-	if of.metadata != nil {
-		first.Metadatas = []map[string]any{of.metadata(0)}
-	} else {
-		first.Documents = []*string{new(of.document(0))}
-	}
+	var first client.Records
+	of(0).AddTo(&first)
 	if err := chroma.Add(ctx, collection.ID, first); err != nil {
 		return "", err
 	}
-	database, err := sql.Open("sqlite", filepath.Join(folder, sqlite.Database)+"?_txlock=immediate&_pragma=busy_timeout(10000)&_pragma=synchronous(off)")
+	database, err := sql.Open("sqlite", filepath.Join(folder, sqlite.Database)+
+		"?_txlock=immediate&_pragma=busy_timeout(10000)&_pragma=synchronous(off)&_pragma=cache_size(-1000000)")
 	if err != nil {
 		return "", err
 	}
@@ -123,7 +124,7 @@ func fill(ctx context.Context, chroma *client.Client, folder string, wanted clie
 }
 
 // insert records into the log, and from there into the tables.
-func insert(ctx context.Context, database *sql.DB, collection string, from, to int, of shape) error {
+func insert(ctx context.Context, database *sql.DB, collection string, from, to int, of func(int) Record) error {
 	transaction, err := database.BeginTx(ctx, nil)
 	if err != nil {
 		return err
@@ -140,13 +141,14 @@ func insert(ctx context.Context, database *sql.DB, collection string, from, to i
 		return err
 	}
 	defer log.Close()
-	for record := from; record < to; record++ {
-		vector, err := binary.Append(nil, binary.LittleEndian, of.vector(record))
-		metadata, failed := of.logged(record)
+	for number := from; number < to; number++ {
+		record := of(number)
+		vector, err := binary.Append(nil, binary.LittleEndian, record.Vector)
+		metadata, failed := record.logged()
 		if err := errors.Join(err, failed); err != nil {
 			return err
 		}
-		if _, err := log.ExecContext(ctx, "persistent://default/default/"+collection, of.id(record), vector, string(metadata)); err != nil {
+		if _, err := log.ExecContext(ctx, "persistent://default/default/"+collection, record.ID, vector, string(metadata)); err != nil {
 			return err
 		}
 	}
@@ -154,8 +156,9 @@ func insert(ctx context.Context, database *sql.DB, collection string, from, to i
 		INSERT INTO embeddings (segment_id, embedding_id, seq_id, created_at)
 			SELECT s.id, q.id, q.seq_id, q.created_at FROM segments s, embeddings_queue q
 			WHERE s.collection = :collection AND s.scope = 'METADATA' AND q.seq_id > :logged;
-		INSERT INTO embedding_metadata (id, key, string_value)
-			SELECT e.id, j.key, j.value FROM embeddings e JOIN embeddings_queue q USING (seq_id), json_each(q.metadata) j WHERE e.id > :stored;
+		INSERT INTO embedding_metadata (id, key, string_value, int_value)
+			SELECT e.id, j.key, iif(j.type = 'text', j.value, NULL), iif(j.type = 'integer', j.value, NULL)
+			FROM embeddings e JOIN embeddings_queue q USING (seq_id), json_each(q.metadata) j WHERE e.id > :stored;
 		INSERT INTO embedding_fulltext_search (rowid, string_value) SELECT id, string_value FROM embedding_metadata
 			WHERE id > :stored AND +key = 'chroma:document';
 		INSERT OR REPLACE INTO max_seq_id (segment_id, seq_id)

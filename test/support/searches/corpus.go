@@ -74,14 +74,6 @@ func (c *Corpus) vector(seed, topic int) []float32 {
 // Query returns the vector of a round. No chunk has it.
 func (c *Corpus) Query(round int) []float32 { return c.vector(-1-round, round%topics) }
 
-// A Chunk is a record.
-type Chunk struct {
-	ID       string
-	Vector   []float32
-	Document string
-	Metadata map[string]any
-}
-
 // valueOf a key in a chunk. Only the topic has anything to do with the vector.
 func (c *Corpus) valueOf(key string, chunk int) any {
 	among := func(purpose, values int) int { return randomOf(chunk, purpose).IntN(max(1, values)) }
@@ -107,8 +99,8 @@ const rareWord = "reconciliation"
 func hasRareWord(chunk int) bool { return randomOf(chunk, 5).IntN(20) == 0 }
 
 // Chunk with a number. Its document has 800 bytes.
-func (c *Corpus) Chunk(number int) Chunk {
-	chunk := Chunk{ID: idOf(number), Vector: c.vectors[number], Metadata: map[string]any{}}
+func (c *Corpus) Chunk(number int) bulk.Record {
+	chunk := bulk.Record{ID: idOf(number), Vector: c.vectors[number], Metadata: map[string]any{}}
 	keys := []string{"file", "lang", "user", "created", "shelf", "topic"}
 	if c.Bare {
 		keys = keys[:2]
@@ -133,10 +125,10 @@ func (c *Corpus) collection() client.Collection {
 	return client.Collection{Name: c.Name, Configuration: []byte(`{"hnsw": {"space": "cosine"}}`)}
 }
 
-// Write a bare corpus into the folder of a server with SQL. The agent must then build its index. Chroma would need hours for a million records.
+// Write a corpus into the folder of a server with SQL, which is much faster than Load. The agent must then build its index.
 func (c *Corpus) Write(ctx context.Context, chroma *client.Client, folder string) error {
-	return bulk.WithMetadata(ctx, chroma, folder, c.collection(), c.Count, idOf,
-		func(chunk int) []float32 { return c.vectors[chunk] }, func(chunk int) map[string]any { return c.Chunk(chunk).Metadata })
+	_, err := bulk.Write(ctx, chroma, folder, c.collection(), c.Count, c.Chunk)
+	return err
 }
 
 func idOf(chunk int) string { return fmt.Sprint("chunk-", chunk) }
@@ -147,11 +139,7 @@ func (c *Corpus) Load(ctx context.Context, into *client.Client) error {
 	for first := 0; first < c.Count && err == nil; first += 1000 {
 		var records client.Records
 		for i := first; i < min(c.Count, first+1000); i++ {
-			chunk := c.Chunk(i)
-			records.IDs, records.Embeddings = append(records.IDs, chunk.ID), append(records.Embeddings, chunk.Vector)
-			if records.Metadatas = append(records.Metadatas, chunk.Metadata); !c.Bare {
-				records.Documents = append(records.Documents, &chunk.Document)
-			}
+			c.Chunk(i).AddTo(&records)
 		}
 		err = into.Add(ctx, collection.ID, records)
 	}
