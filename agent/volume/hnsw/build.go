@@ -85,14 +85,17 @@ type builder struct {
 	graph *graph
 }
 
-// write a file and sync it.
+// write a file, and sync it unless writeLinks will change each of its pages again.
 func (b *builder) write(name string, content func(to *bufio.Writer) error) error {
 	file, err := os.Create(filepath.Join(b.folder, name))
 	if err != nil {
 		return err
 	}
 	to := bufio.NewWriterSize(file, 1<<20)
-	return errors.Join(content(to), to.Flush(), file.Sync(), file.Close())
+	if err = errors.Join(content(to), to.Flush()); name != fileVectors {
+		err = errors.Join(err, file.Sync())
+	}
+	return errors.Join(err, file.Close())
 }
 
 // sizes of the parts of an element in data_level0.bin: the links, the vector and the label.
@@ -111,12 +114,13 @@ func (b *builder) writeVectors(records func(add func(id string, vector []byte) e
 				if len(text) != vector {
 					return fmt.Errorf("the vector of %q has %d bytes instead of %d", id, len(text), vector)
 				}
-				values, length := Decode(text), float32(0)
-				if b.Space == "cosine" {
+				length := float32(0)
+				if copy(element[links:], text); b.Space == "cosine" {
+					values := Decode(text)
 					length = normalize(values)
+					encode(element[links:links], values)
 				}
 				b.ids = append(b.ids, id)
-				encode(element[links:links], values)
 				binary.LittleEndian.PutUint64(element[links+vector:], uint64(len(b.ids)))
 				_, err := elements.Write(element)
 				return errors.Join(err, binary.Write(lengths, binary.LittleEndian, length))
