@@ -16,8 +16,8 @@ import (
 )
 
 const (
-	// chromaVersion of the server that writes a new recording.
-	chromaVersion = "1.5.9"
+	// ChromaVersion of the server that writes a new recording.
+	ChromaVersion = "1.5.9"
 	// rounds of writes, each with a new start of the server.
 	rounds = 4
 )
@@ -81,9 +81,9 @@ func (d data) record(ctx context.Context, with agent) error {
 	if err := d.createRepository(ctx, with.restic); err != nil {
 		return err
 	}
-	recorded := answers{Version: chromaVersion, Listed: map[string][]v1alpha1.BackupStatus{}}
+	recorded := answers{Version: ChromaVersion, Listed: map[string][]v1alpha1.BackupStatus{}}
 	for round, names := range [rounds][]string{{"demo", "other"}, {"demo"}, {"demo"}, nil} {
-		if err := d.serve(ctx, with, chromaVersion, func(chroma *client.Client, watching watcher) (err error) {
+		if err := d.serve(ctx, with, ChromaVersion, func(chroma *client.Client, watching watcher) (err error) {
 			if round == 0 {
 				err = create(ctx, chroma)
 			}

@@ -10,7 +10,6 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	backups "github.com/function-chroma/function-chroma/function/feature/backup"
@@ -44,8 +43,7 @@ func wantContents(t *testing.T, chroma *client.Client, want contents) {
 	t.Helper()
 	got, err := read(t.Context(), chroma)
 	must(t, err)
-	// A cosine index stores normalized vectors, and rounds them again when it is built.
-	if diff := cmp.Diff(want, got, cmpopts.EquateEmpty(), cmpopts.EquateApprox(0, 1e-6)); diff != "" {
+	if diff := want.diff(got); diff != "" {
 		t.Errorf("what the server returns: -then, +now:\n%s", diff)
 	}
 }

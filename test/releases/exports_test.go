@@ -36,7 +36,7 @@ func TestReleasesHaveExports(t *testing.T) {
 func TestChromaExportRestoresWhole(t *testing.T) {
 	skip.Below(t, level.Merge)
 	eachWithExports(t, func(t *testing.T, stored data, then exported) {
-		running := server.Start(t, server.Require(t, chromaVersion), repeatable(t.TempDir()))
+		running := server.Start(t, server.Require(t, ChromaVersion), repeatable(t.TempDir()))
 		importFrom(t, stored, "--of=apps/demo", "--server="+running.URL)
 		got, err := read(t.Context(), client.New(running.URL))
 		must(t, err)

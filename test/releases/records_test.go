@@ -49,11 +49,11 @@ func TestRecordsRestoreWhole(t *testing.T) {
 
 func recordRecords(t *testing.T, file string) {
 	t.Helper()
-	running := server.Start(t, server.Require(t, chromaVersion), repeatable(t.TempDir()))
+	running := server.Start(t, server.Require(t, ChromaVersion), repeatable(t.TempDir()))
 	chroma, stored, folder := client.New(running.URL), data(t.TempDir()), t.TempDir()
 	must(t, errors.Join(create(t.Context(), chroma), write(t.Context(), chroma, 0)))
 	then, err := read(t.Context(), chroma)
-	must(t, errors.Join(err, writeJSON(stored.answers(), answers{Version: chromaVersion, Volume: then})))
+	must(t, errors.Join(err, writeJSON(stored.answers(), answers{Version: ChromaVersion, Volume: then})))
 	saved, err := archive.Save(t.Context(), chromaapi.New(chromaapi.Config{URL: running.URL}), folder, nil)
 	must(t, err)
 	t.Setenv("RESTIC_REPOSITORY", stored.repository())

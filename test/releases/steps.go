@@ -23,7 +23,7 @@ import (
 const stepsUntilJoin = 100
 
 // versionsWithSteps each have a recording, because the steps have the tables of their product.
-func versionsWithSteps() []string { return []string{chromaVersion, server.VecturaDB} }
+func versionsWithSteps() []string { return []string{ChromaVersion, server.VecturaDB} }
 
 // fileSteps of a release has a volume and its continuous backup.
 func fileSteps(version string) string { return "steps-" + productOf(version) + ".tar.gz" }

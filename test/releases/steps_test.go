@@ -77,10 +77,10 @@ func (c collection) withLast(last []string) collection {
 // After an upgrade, the current agent adds its steps to those of the release, without a new full backup.
 func TestStepsContinueAfterUpgrade(t *testing.T) {
 	skip.Below(t, level.Merge)
-	for _, release := range recorded(t, fileSteps(chromaVersion)) {
+	for _, release := range recorded(t, fileSteps(ChromaVersion)) {
 		t.Run(release, func(t *testing.T) {
 			ctx, now := t.Context(), agentOf(t, current(t), program.Restic(t))
-			stored, then := stepsOf(t, release, chromaVersion)
+			stored, then := stepsOf(t, release, ChromaVersion)
 			var written contents
 			must(t, stored.serve(ctx, now, then.Version, func(chroma *client.Client, watching watcher) error {
 				stop, err := now.ship(ctx, stored.repository(), watching, then.Version)
@@ -109,7 +109,7 @@ func stepsOf(t *testing.T, release, version string) (data, answers) {
 func TestPlainResticRestoresFullBackup(t *testing.T) {
 	t.Parallel()
 	skip.Below(t, level.Merge)
-	stored, then := stepsOf(t, E, chromaVersion)
+	stored, then := stepsOf(t, E, ChromaVersion)
 	volume := t.TempDir()
 	plainRestic(t, stored, "restore", "latest", "--host=apps/demo", "--target="+volume)
 	running := server.Start(t, server.Require(t, then.Version), repeatable(volume))
@@ -119,7 +119,7 @@ func TestPlainResticRestoresFullBackup(t *testing.T) {
 // wantStepsIgnored by an agent from before the steps, which runs again after a rollback.
 func wantStepsIgnored(t *testing.T, old agent) {
 	t.Helper()
-	stored, then := stepsOf(t, E, chromaVersion)
+	stored, then := stepsOf(t, E, ChromaVersion)
 	full := then.Backups[0]
 	wantRestored(t, old, stored.repository(), then.Version, full.Contents, "--of=demo")
 	wantListed := func(want ...string) {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/erase"
 	"github.com/function-chroma/function-chroma/agent/volume/keeper"
+	"github.com/function-chroma/function-chroma/agent/volume/prepare"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/internal/report"
 )
@@ -59,8 +60,20 @@ func mergedUpTo(ctx context.Context, folder string) (sum int64, err error) {
 	return sum, nil
 }
 
-// cutErasure cuts the power several times while the agent compacts a volume. Each moment has the same chance, although the duration is unknown.
-func (t *trial) cutErasure(ctx context.Context, disk string, times int) (clones []clone, err error) {
+// cutErasure cuts the power several times while the agent compacts a volume.
+func (t *trial) cutErasure(ctx context.Context, disk string, times int) ([]clone, error) {
+	return t.cutAgent(ctx, disk, times, workErasure, func(folder string, begin func()) error {
+		_, err := t.prepare(ctx, folder, prepare.Options{Erase: erase.Erasure{Request: request}, Progress: func(p report.Progress) {
+			if p.Step == report.StepCompactLog {
+				begin()
+			}
+		}})
+		return err
+	})
+}
+
+// cutAgent cuts the power several times while the agent works. Each moment after begin has the same chance, although the duration is unknown.
+func (t *trial) cutAgent(ctx context.Context, disk string, times int, during work, do func(folder string, begin func()) error) (clones []clone, err error) {
 	folder, err := t.mount(ctx, disk, t.filesystem)
 	if err != nil {
 		return nil, err
@@ -70,12 +83,7 @@ func (t *trial) cutErasure(ctx context.Context, disk string, times int) (clones 
 	begin := sync.OnceFunc(func() { close(began) })
 	go func() {
 		defer begin()
-		_, err := t.prepare(ctx, folder, erase.Erasure{Request: request}, func(p report.Progress) {
-			if p.Step == report.StepCompactLog {
-				begin()
-			}
-		})
-		ended <- err
+		ended <- do(folder, begin)
 	}()
 	defer func() { err = errors.Join(err, <-ended) }()
 	<-began
@@ -86,7 +94,7 @@ func (t *trial) cutErasure(ctx context.Context, disk string, times int) (clones 
 			slot = t.random.IntN(moment + 1)
 		}
 		if slot < times {
-			c := clone{disk: fmt.Sprint("clone-", slot), acknowledged: writes, begun: writes, during: workErasure}
+			c := clone{disk: fmt.Sprint("clone-", slot), acknowledged: writes, begun: writes, during: during}
 			if err := t.clone(disk, c.disk); err != nil {
 				return nil, err
 			}
@@ -97,7 +105,7 @@ func (t *trial) cutErasure(ctx context.Context, disk string, times int) (clones 
 		time.Sleep(10 * time.Millisecond)
 	}
 	if len(clones) == 0 {
-		return nil, errors.New("compact has ended before the power failed")
+		return nil, fmt.Errorf("%s has ended before the power failed", during)
 	}
 	return clones, nil
 }

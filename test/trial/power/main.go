@@ -1,7 +1,7 @@
 //go:build linux
 
 // The command power cuts the power of Chroma servers. It clones the disk below a server that is writing, or below the agent while it
-// compacts. It prepares the clone as the agent does, starts a server on it, and compares every acknowledged write.
+// compacts or starts. It prepares the clone as the agent does, starts a server on it, and compares every acknowledged write.
 package main
 
 import (
@@ -19,7 +19,7 @@ import (
 
 const (
 	// failuresOfDisk is the number of power failures before the next version and a new disk. The default number then tries all three versions.
-	failuresOfDisk = 7
+	failuresOfDisk = failuresOfServer + failuresOfErasure + failuresOfStart
 	// failuresOfControl is the number of power failures of a control. If they lost nothing, the others would prove nothing.
 	failuresOfControl = 3
 )
@@ -69,8 +69,13 @@ func run(ctx context.Context, arguments []string) error {
 			return fmt.Errorf("acknowledged writes were lost: the disks of the clones are in the XFS image %s", disks.host())
 		}
 	}
+	recorded, err := disks.recordings(ctx, versions[0], filesystems, max(1, *failures/50))
+	if err != nil {
+		disks.unmountAll()
+		return fmt.Errorf("%w: the disks of the clones are in the XFS image %s", err, disks.host())
+	}
 	controls, err := disks.controls(ctx, versions[0], filesystems[0], max(*failures, 4*failuresOfControl))
-	fmt.Printf("\n%s\n%s", total, controls) //nolint:forbidigo // The result of this command.
+	fmt.Printf("\n%s\n%s%s", total, recorded, controls) //nolint:forbidigo // The result of this command.
 	if err := errors.Join(err, disks.remove()); err != nil {
 		return err
 	}
@@ -108,14 +113,17 @@ func (d *disks) controls(ctx context.Context, version, filesystem string, most i
 }
 
 // result of some power failures.
-type result struct{ failures, compactions, erasures, repaired, lost int }
+type result struct{ failures, compactions, erasures, starts, repaired, lost int }
 
 func (r result) plus(other result) result {
-	return result{r.failures + other.failures, r.compactions + other.compactions, r.erasures + other.erasures, r.repaired + other.repaired, r.lost + other.lost}
+	return result{
+		r.failures + other.failures, r.compactions + other.compactions, r.erasures + other.erasures, r.starts + other.starts,
+		r.repaired + other.repaired, r.lost + other.lost,
+	}
 }
 
 func (r result) String() string {
-	return fmt.Sprintf("%d simulated power failures (%d during a compaction, %d during compact), "+
+	return fmt.Sprintf("%d simulated power failures (%d during a compaction, %d during compact, %d during a start), "+
 		"%d with damaged indexes, %d with lost writes.",
-		r.failures, r.compactions, r.erasures, r.repaired, r.lost)
+		r.failures, r.compactions, r.erasures, r.starts, r.repaired, r.lost)
 }

@@ -23,8 +23,8 @@ import (
 	"github.com/function-chroma/function-chroma/test/support/server"
 )
 
-// failuresOfServer is the number of clones while one server runs. The last clone is then compacted, with the other failures of the disk.
-const failuresOfServer = 5
+// The power fails several times while a server runs. The last clone is then compacted, and its last clone is started like a restored volume.
+const failuresOfServer, failuresOfErasure, failuresOfStart = 5, 2, 2
 
 // lostWrites is the number of writes that the server acknowledges in setupEarlyClone after the clone was made.
 const lostWrites = 3
@@ -51,17 +51,21 @@ type trial struct {
 	keepLog    bool
 	random     *rand.Rand
 	writer     writer
+	// compare returns the number of writes that a server has after a power failure, and what it has lost.
+	compare func(ctx context.Context, server string, c clone) (writes int, difference string)
 	// boot counts the power failures.
 	boot int
 }
 
-func (d *disks) trial(ctx context.Context, version, filesystem string, failures int, with setup) (found result, err error) {
-	t := &trial{disks: d, filesystem: filesystem, setup: with, keepLog: with != setupWithoutLog}
-	t.random = rand.New(rand.NewPCG(d.seed, 0))
+const firstDisk = "disk"
+
+func (d *disks) newTrial(ctx context.Context, version, filesystem string, with setup) (t *trial, err error) {
+	t = &trial{disks: d, filesystem: filesystem, setup: with, keepLog: with != setupWithoutLog}
+	t.random, t.compare = rand.New(rand.NewPCG(d.seed, 0)), t.writer.compare
 	d.seed++
 	t.program, err = server.Install(ctx, version)
 	if err != nil {
-		return found, err
+		return nil, err
 	}
 	product := v1alpha1.ProductChroma
 	if server.IsVecturaDB(version) {
@@ -69,20 +73,34 @@ func (d *disks) trial(ctx context.Context, version, filesystem string, failures 
 	}
 	t.wanted, err = compatibility.ParseVersion(product, version)
 	if err != nil {
-		return found, err
+		return nil, err
 	}
 	migrations := t.wanted.Format().Migrations
 	t.writer.sparse, t.writer.forks = migrations.Sparse, migrations.System >= migrationOfForks
-	const disk = "disk"
-	if err := makeImage(ctx, d.image(disk), filesystem, diskSize); err != nil {
-		return found, err
+	return t, makeImage(ctx, d.image(firstDisk), filesystem, diskSize)
+}
+
+// A phase of a trial cuts the power some times.
+type phase struct {
+	cut   func(ctx context.Context, disk string, times int) ([]clone, error)
+	times int
+}
+
+func (d *disks) trial(ctx context.Context, version, filesystem string, failures int, with setup) (result, error) {
+	t, err := d.newTrial(ctx, version, filesystem, with)
+	if err != nil {
+		return result{}, err
 	}
-	for found.failures < failures {
-		cut := t.cut
-		if found.failures > 0 && t.keepLog {
-			cut = t.cutErasure
+	return t.run(ctx, failures, phase{t.cut, failuresOfServer}, phase{t.cutErasure, failuresOfErasure}, phase{t.cutRestored, failuresOfStart})
+}
+
+// run phases up to a number of failures, or up to the first loss. Each phase continues with the last clone of the one before it.
+func (t *trial) run(ctx context.Context, failures int, phases ...phase) (found result, err error) {
+	for _, p := range phases {
+		if found.failures == failures {
+			break
 		}
-		clones, err := cut(ctx, disk, min(failuresOfServer, failures-found.failures))
+		clones, err := p.cut(ctx, firstDisk, min(p.times, failures-found.failures))
 		if err != nil {
 			return found, err
 		}
@@ -95,10 +113,10 @@ func (d *disks) trial(ctx context.Context, version, filesystem string, failures 
 			found = found.plus(one)
 		}
 		if found.lost > 0 {
-			return found, nil
+			break
 		}
 		t.writer.writes = t.writer.writes[:writes]
-		if err := os.Rename(d.image(clones[len(clones)-1].disk), d.image(disk)); err != nil {
+		if err := os.Rename(t.image(clones[len(clones)-1].disk), t.image(firstDisk)); err != nil {
 			return found, fmt.Errorf("cannot continue with the last clone: %w", err)
 		}
 	}
@@ -119,6 +137,7 @@ const (
 	workNone       work = "writes"
 	workCompaction work = "a compaction"
 	workErasure    work = "compact"
+	workStart      work = "a start"
 )
 
 // cut the power several times while a server writes.
@@ -162,7 +181,7 @@ func (t *trial) cut(ctx context.Context, disk string, times int) (clones []clone
 
 // start a server as the Pod does: after prepare, and with the agent, which keeps the log.
 func (t *trial) start(ctx context.Context, folder string, erasure erase.Erasure) (*server.Server, v1alpha1.VolumeStatus, error) {
-	status, err := t.prepare(ctx, folder, erasure, nil)
+	status, err := t.prepare(ctx, folder, prepare.Options{Erase: erasure})
 	if err != nil {
 		return nil, status, err
 	}
@@ -177,12 +196,11 @@ func (t *trial) start(ctx context.Context, folder string, erasure erase.Erasure)
 }
 
 // prepare a volume after a reboot. A request to compact it must succeed.
-func (t *trial) prepare(ctx context.Context, folder string, erasure erase.Erasure, progress func(report.Progress)) (v1alpha1.VolumeStatus, error) {
+func (t *trial) prepare(ctx context.Context, folder string, options prepare.Options) (v1alpha1.VolumeStatus, error) {
 	t.boot++
-	status, err := prepare.Run(ctx, folder, prepare.Options{
-		Wanted: t.wanted, KeepLog: t.keepLog, Host: state.Host{Boot: strconv.Itoa(t.boot)}, Erase: erasure, Progress: progress,
-	})
-	if err == nil && erasure.Request != "" && (status.Compact == nil || status.Compact.State != v1alpha1.CompactErased) {
+	options.Wanted, options.KeepLog, options.Host = t.wanted, t.keepLog, state.Host{Boot: strconv.Itoa(t.boot)}
+	status, err := prepare.Run(ctx, folder, options)
+	if err == nil && options.Erase.Request != "" && (status.Compact == nil || status.Compact.State != v1alpha1.CompactErased) {
 		err = fmt.Errorf("compact has not erased the data: %s", report.Message(status))
 	}
 	return status, err
@@ -239,12 +257,14 @@ func (t *trial) check(ctx context.Context, c clone) (found result, writes int, e
 		found.compactions = 1
 	case workErasure:
 		found.erasures = 1
+	case workStart:
+		found.starts = 1
 	case workNone:
 	}
 	if len(status.Collections) > 0 {
 		found.repaired = 1
 	}
-	writes, difference := t.writer.compare(ctx, running.URL, c)
+	writes, difference := t.compare(ctx, running.URL, c)
 	if t.keepLog && difference == "" && (!report.Protected(status.State) || status.Message != "") {
 		difference = "the data is no longer protected: " + status.Message
 	}

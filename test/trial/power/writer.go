@@ -8,7 +8,9 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"slices"
 	"strconv"
+	"strings"
 	"sync"
 
 	"github.com/function-chroma/function-chroma/test/support/server/client"
@@ -159,6 +161,20 @@ func differIn(ctx context.Context, chroma *client.Client, collection client.Coll
 		}
 		count += len(page.IDs)
 	}
+	// A filter reads the copy of the documents in the full-text index.
+	matches, err := chroma.Get(ctx, collection.ID, client.Selection{WhereDocument: map[string]any{"$contains": "1"}, Include: []string{"documents"}})
+	if err != nil {
+		return err.Error()
+	}
+	matching := 0
+	for id, r := range want {
+		if strings.Contains(strconv.Itoa(r.document), "1") {
+			if matching++; !slices.Contains(matches.IDs, strconv.Itoa(id)) {
+				wrong++
+			}
+		}
+	}
+	wrong += max(0, len(matches.IDs)-matching)
 	if count != len(want) || wrong > 0 || missed > searches/10 {
 		return fmt.Sprintf("%d records instead of %d, %d of them wrong, %d of %d searches missed", count, len(want), wrong, missed, searches)
 	}
