@@ -23,6 +23,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/releases"
+	"github.com/function-chroma/function-chroma/test/support/graphs"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -79,21 +80,25 @@ func keepCompacting(t *testing.T, folder string, history time.Duration) (stop fu
 	return stop
 }
 
-// A backup of a volume.
-type backup []byte
+// A backup of a volume. Unlike a real one, it also has the graphs of small indexes.
+type backup struct {
+	database []byte
+	graphs   map[string][]byte
+}
 
 func backUp(t *testing.T, folder string) backup {
 	t.Helper()
 	copied := &bytes.Buffer{}
 	must(t, snapshot.Export(t.Context(), folder, copied))
-	return copied.Bytes()
+	return backup{database: copied.Bytes(), graphs: graphs.Read(t.Context(), folder)}
 }
 
 // unpack a backup into a new folder.
 func (b backup) unpack(t *testing.T) string {
 	t.Helper()
 	folder := t.TempDir()
-	must(t, snapshot.Import(folder, bytes.NewReader(b)))
+	must(t, snapshot.Import(folder, bytes.NewReader(b.database)))
+	must(t, graphs.Write(folder, b.graphs))
 	return folder
 }
 
