@@ -143,6 +143,11 @@ func FormatOf(v Version) string { return v.Format().Name }
 // Known says whether the table has the format of a version. Only then does the agent know what the server does with its log.
 func (v Version) Known() bool { return FormatOf(v) != FormatUnknown }
 
+// IsTunable says whether the agent tunes the database of this version, because its statements have been read and measured.
+func (v Version) IsTunable() bool {
+	return v.Known() && slices.Contains([]string{"C", "V2"}, v.Format().Name)
+}
+
 // HasPatterns says whether a single node of a known version answers $regex.
 func (v Version) HasPatterns() bool {
 	return v.Product != v1alpha1.ProductChroma || !v.OlderThan(chroma(1, 0, 13))

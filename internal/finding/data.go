@@ -69,6 +69,14 @@ func Data() []Entry {
 			inGeneral("Change refused: the wanted version would crash on unfinished writes with sparse vectors.").
 			because("VecturaDB stopped during these writes, and finishes them when a client uses the collection. The agent cannot finish " +
 				"them in a data format that it does not know. It refuses before Chroma opens the data, and the last server starts again."),
+		problem(TuningNotUndone, on(UpgradeBlocked), "Change refused: the agent cannot undo its tuning for <version>.",
+			advise("If the volume lacks space, raise spec.storage.size.").
+				then(do("Then, to try again", "kubectl chroma restart <name> -n <namespace>")).when(CanRetry),
+			advise("Start the server with its last image first. Raise spec.storage.size, and change the image again.").when(NeverServed),
+			keep).
+			inGeneral("Change refused: the agent cannot undo its tuning for the wanted version.").
+			because("A version that this release does not know can need Chroma's full-text index, which takes several times the space of the " +
+				"documents. The agent refuses before the new server opens the data, and the last server starts again."),
 		problem(DataFormatUnknown, on(), "Restore to a second, erasure, the guard against inherited data and the protection against power failures may end: "+
 			"this release does not know the data format of <version>.",
 			advise("Update function-chroma, or take snapshots of the volume.")).at("spec.image").

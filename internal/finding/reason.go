@@ -168,6 +168,7 @@ const (
 	UpgradeNotKnown        Reason = "UpgradeNotKnown"
 	SettingsOutsideLimits  Reason = "SettingsOutsideLimits"
 	SparseWritesUnfinished Reason = "SparseWritesUnfinished"
+	TuningNotUndone        Reason = "TuningNotUndone"
 	DataFormatUnknown      Reason = "DataFormatUnknown"
 	BackupsAtRisk          Reason = "BackupsAtRisk"
 	DataVersionUnknown     Reason = "DataVersionUnknown"

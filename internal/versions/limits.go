@@ -40,7 +40,25 @@ func (r Record) RefusedWrites(collections []string) v1alpha1.VolumeStatus {
 	return r.refusedFor(collections, "Collections with such writes: "+strings.Join(firstNames(collections), ", ")+".")
 }
 
-// refusedFor some collections. No other refusal names collections: the function then starts the last server again.
+// withoutOwnIndexes begins the message of a volume that keeps its tuning. It is stored in the status, so it must not change.
+const withoutOwnIndexes = "Chroma's own SQL indexes cannot be brought back: "
+
+// StaysTuned says why the agent cannot undo its tuning.
+func StaysTuned(cause error) string { return withoutOwnIndexes + cause.Error() + "." }
+
+// IsStillTuned says whether this is the message of such a refusal.
+func IsStillTuned(message string) bool { return strings.HasPrefix(message, withoutOwnIndexes) }
+
+// RefusedTuned is the status of a volume that an unknown version must not open with the tuning.
+func (r Record) RefusedTuned(cause error) v1alpha1.VolumeStatus {
+	return r.refusedFor(nil, StaysTuned(cause))
+}
+
+// IsRefusedForContents says whether the last server can start again after a status.
+func IsRefusedForContents(status v1alpha1.VolumeStatus) bool {
+	return status.State == v1alpha1.VolumeRefused && (len(status.Collections) > 0 || IsStillTuned(status.Message))
+}
+
 func (r Record) refusedFor(collections []string, message string) v1alpha1.VolumeStatus {
 	return r.Report(v1alpha1.VolumeStatus{State: v1alpha1.VolumeRefused, Collections: firstNames(collections), Message: message})
 }

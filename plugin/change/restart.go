@@ -76,6 +76,6 @@ func Restart(ctx context.Context, o *Options, v *live.View) (Action, error) {
 // triesImageAgain says whether the function would try an image again that the agent has refused. It records the version before the Pod exists.
 func triesImageAgain(v *live.View, withoutPod *live.Answer) bool {
 	reason := finding.Reason(live.ConditionOf(v.XR, string(finding.UpgradeBlocked)).Reason)
-	return (reason == finding.SettingsOutsideLimits || reason == finding.SparseWritesUnfinished) &&
+	return slices.Contains([]finding.Reason{finding.SettingsOutsideLimits, finding.SparseWritesUnfinished, finding.TuningNotUndone}, reason) &&
 		withoutPod.Condition(string(finding.ServerReady)).Reason == string(finding.VersionRecordPending)
 }

@@ -25,6 +25,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/internal/versions"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
@@ -464,4 +465,29 @@ func TestRestoreNamesSizeOfVolume(t *testing.T) {
 	if status, _ := prepare(t, small, version); status.State != v1alpha1.VolumeIndexRebuilt || status.Needs != nil && status.Needs.Full {
 		t.Errorf("want room for the indexes and for writes, got %+v", status)
 	}
+}
+
+func TestFullTextIndexLacksRoom(t *testing.T) {
+	skip.Below(t, level.All)
+	folder := t.TempDir()
+	mountSmall(t, folder, 100, 0)
+	loadAlone(t, version, folder, func(chroma *client.Client) { corpus{chunks: 2000, dimension: 4}.load(t, chroma, "texts") })
+	prepare(t, folder, version, "--compact=1")
+	var disk unix.Statfs_t
+	must(t, unix.Statfs(folder, &disk))
+	mountSmall(t, folder, int(disk.Blocks-disk.Bfree)*int(disk.Bsize)>>20+5, unix.MS_REMOUNT)
+
+	if status, _ := prepare(t, folder, "1.5.90"); !versions.IsRefusedForContents(status) || !strings.Contains(status.Message, "of free space") {
+		t.Errorf("want a refusal after which the last server starts, got %+v", status)
+	}
+	status, _ := prepare(t, folder, version, withoutTuning)
+	if status.State != v1alpha1.VolumeIntact || !strings.Contains(status.Message, "of free space") {
+		t.Errorf("want a start that names the lack of space, got %+v", status)
+	}
+	wantTuning(t, folder, "without room", "[fulltext]")
+	mountSmall(t, folder, 100, unix.MS_REMOUNT)
+	if status, code := prepare(t, folder, "1.5.90"); code != 0 {
+		t.Errorf("want a start with room, got %+v", status)
+	}
+	wantTuning(t, folder, "with room", untuned)
 }

@@ -261,7 +261,7 @@ var notAboutData = reasons{
 	finding.Downgrade, finding.DowngradeChangesFormat, finding.ProductChange, finding.ProductChangeNotKnown, finding.UpgradeNotKnown,
 	finding.SettingsOutsideLimits, finding.SparseWritesUnfinished, finding.DataFormatUnknown, finding.BackupsAtRisk, finding.DataVersionUnknown,
 	finding.VersionRecordNewer, finding.ImageInvalid, finding.ImageNotAllowed, finding.ImageWithoutVersion, finding.VersionNotSupported,
-	finding.UnknownProduct, finding.ProductMismatch,
+	finding.UnknownProduct, finding.ProductMismatch, finding.TuningNotUndone,
 	// The Secrets of clients.
 	finding.ClientSecretTaken, finding.ClientSecretRefused,
 	// The gateway.

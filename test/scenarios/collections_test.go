@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"errors"
 	"slices"
 	"testing"
 	"time"
@@ -34,6 +35,27 @@ func (w *world) wantChromaAgain() {
 	opened := slices.ContainsFunc(w.Volume(w.pvc("demo").GetUID()).Openings, func(o simulator.Opening) bool { return o.Image != image159 })
 	if status := w.chroma("demo").Status; w.running("demo") != image159 || opened || status.DataProduct != chroma.ProductChroma {
 		w.t.Errorf("want only %s, got %s, another opening: %t, and the record %v", image159, w.running("demo"), opened, status.DataVersions)
+	}
+}
+
+func TestChromaStartsAgainWhileTuningStays(t *testing.T) {
+	skip.Below(t, level.All)
+	const unknown = "docker.io/chromadb/chroma:1.5.90"
+	w := ready(t, image159)
+	volume := w.Volume(w.pvc("demo").GetUID())
+	volume.StaysTuned = errors.New("it needs 2 GiB of free space")
+	w.apply(chromaOf("demo", unknown, nil))
+	w.settle()
+	w.want("demo", finding.ServerReady, metav1.ConditionTrue, finding.PodReady)
+	w.want("demo", finding.UpgradeBlocked, metav1.ConditionTrue, finding.TuningNotUndone)
+	w.says(finding.UpgradeBlocked, "needs 2 GiB", "raise spec.storage.size", "kubectl chroma restart demo -n default")
+	refused := w.running("demo")
+
+	volume.StaysTuned = nil
+	w.restart()
+	w.settle()
+	if diff := cmp.Diff([]string{image159, unknown}, []string{refused, w.running("demo")}); diff != "" {
+		t.Errorf("after the refusal, and after the restart: -want, +got:\n%s", diff)
 	}
 }
 

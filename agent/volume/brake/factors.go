@@ -12,8 +12,8 @@ const (
 	perEntry = 1000
 	// perVectorByte is for the log, the WAL and the index.
 	perVectorByte = 3
-	// perTextByte is for the log, two tables and an SQL index, where a text of 2,100 bytes takes a page in each. With the full-text index,
-	// other lengths take about as much.
+	// perTextByte is for the log, two tables and an SQL index, where a text of 2,100 bytes takes a page in each. No text takes much
+	// more with the full-text index.
 	perTextByte = 20
 
 	// perKey of the metadata is for the schema of the collection, which lists each new key. A known key does not take

@@ -41,7 +41,7 @@ func sharedMigrations() []sharedMigration {
 		{migrationID{queue, 2}, "8fbfe4ffb3e57f1d8bfdc58510a82e85", "embeddings_queue_config", "id"},
 		{migrationID{metadata, 1}, "2b4cf52c4bb2676e21d6860a4409f856", "embeddings", "id"},
 		{migrationID{metadata, 2}, "12a570f7121b3a8ce750a2a7c36da20f", "embedding_metadata", "bool_value"},
-		{migrationID{metadata, 3}, "f97ad6334aeaa8f419f01110b648b97a", "embedding_fulltext_search_data", "id"},
+		{migrationID{metadata, 3}, "f97ad6334aeaa8f419f01110b648b97a", "embedding_fulltext_search", "string_value"},
 		{migrationID{metadata, 4}, "fb36603a45ee2cd0254cef3ef86585e8", "", ""},
 		{migrationID{metadata, 5}, "0e9de46758761b373ce682925edcc326", "", ""},
 		{migrationID{metadata, 6}, "e026f01ea92c1baa1493f4ad5ca7cfe7", "", ""},

@@ -11,6 +11,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/agent/volume/tuning"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/internal/sizing"
 )
@@ -106,7 +107,7 @@ func spaceForErasure(ctx context.Context, db sqlite.Reader) (int64, error) {
 		(SELECT coalesce(sum(?1 + coalesce(length(vector), 0) + coalesce(octet_length(metadata), 0)), 0) FROM embeddings_queue) - ?1 * ?2 - ?3
 			- (SELECT coalesce(sum(octet_length(key) + coalesce(octet_length(string_value), 20) + 6), 0) FROM embedding_metadata)`,
 		chromadb.EntryOverhead, u.Records, u.Vectors)
-	database := u.database - u.FreePages - max(0, superfluous)
+	database := u.database - u.FreePages - max(0, superfluous) - tuning.SizeOfOldWords(ctx, db)
 	growth := max(0, fullText-u.FreePages-max(0, superfluous))
 	return withMargin(growth + max(database, u.largestIndex, fullText)), err
 }

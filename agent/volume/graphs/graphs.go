@@ -8,9 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
 	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
-	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 )
 
 // leastRecords of an index whose build takes longer than a few seconds.
@@ -53,13 +51,7 @@ func Names(folder string) []string {
 	return []string{hnsw.GraphsFolder}
 }
 
-// Discard the graphs in a folder. After a failure, an erasure names them.
-func Discard(folder string) { _ = os.RemoveAll(filepath.Join(folder, hnsw.GraphsFolder)) }
-
-// MakeRoom discards the graphs of a volume on which the indexes could need their space. The database is larger than its indexes.
-func MakeRoom(folder string) {
-	disk, spaceErr := filesystem.Read(folder)
-	if database, err := os.Stat(filepath.Join(folder, sqlite.Database)); err != nil || spaceErr != nil || disk.Free < float64(database.Size()) {
-		Discard(folder)
-	}
+// Discard the graphs in a folder, and say whether they are gone. If they are not, an erasure reports their folder.
+func Discard(folder string) bool {
+	return os.RemoveAll(filepath.Join(folder, hnsw.GraphsFolder)) == nil
 }

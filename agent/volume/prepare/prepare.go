@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/volume"
@@ -100,10 +101,18 @@ func prepareData(
 
 	_ = brake.Remove(ctx, db)               // It would also stop the repairs.
 	edits, _ := chromadb.ReadEdits(ctx, db) // The check reports a damaged database.
-	graphs.MakeRoom(db.Folder())
 	checked := check(ctx, db, options, last, starts)
 	if ctx.Err() == nil { // Otherwise the next start needs them.
 		graphs.Discard(db.Folder())
+	}
+	switch stillTuned := tune(ctx, db, options.tuningLevel(), checked); {
+	case ctx.Err() != nil:
+		return v1alpha1.VolumeStatus{}, ctx.Err()
+	case stillTuned == nil:
+	case !options.Wanted.Known() && !admitted.opened.Last.Equal(options.Wanted): // It must find Chroma's own tables at its first start.
+		return admitted.opened.RefusedTuned(stillTuned), nil
+	default:
+		checked.status.Message = strings.TrimSpace(checked.status.Message + " " + versions.StaysTuned(stillTuned))
 	}
 	next := state.State{
 		Lasting: last.LastingOn(options.Host),
@@ -118,13 +127,6 @@ func prepareData(
 		next.Copied = time.Now().UTC()
 	}
 
-	refusal = tune(ctx, db, options, admitted.opened.Last, checked)
-	if err := ctx.Err(); err != nil {
-		return v1alpha1.VolumeStatus{}, err
-	}
-	if refusal != nil {
-		return admitted.opened.Report(*refusal), nil
-	}
 	if options.Erase.Pending(last.Erased) {
 		next.Erased, next.Log = eraseIfKnown(ctx, db, options, admitted.opened.Last, checked)
 		if err := ctx.Err(); err != nil { // The state gets no result, so the next start continues the erasure.

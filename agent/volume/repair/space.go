@@ -6,6 +6,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
+	"github.com/function-chroma/function-chroma/agent/volume/graphs"
 	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 )
@@ -39,6 +40,9 @@ func makeRoomForIndex(db sqlite.Writer, c *Check, mayDelete bool) error {
 	lacking := c.indexSpace() - int64(disk.Free)
 	if err != nil || lacking <= 0 {
 		return err
+	}
+	if len(graphs.Names(db.Folder())) > 0 && graphs.Discard(db.Folder()) { // They are only a shortcut.
+		return errors.Join(filesystem.Sync(db.Folder()), makeRoomForIndex(db, c, mayDelete))
 	}
 	if !mayDelete || hnsw.VectorsSize(chromadb.IndexFolder(db, &c.Collection)) < lacking {
 		return errNoRoom

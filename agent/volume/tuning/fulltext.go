@@ -18,7 +18,8 @@ import (
 // A view of the documents in embedding_metadata would also save the copy. But a view breaks Chroma's reset, and each migration that renames a table.
 
 // parking needs no DROP, which is impossible beside the server. The words go to a table of their own, because deleting them can take long.
-// Without the pragma, SQLite would also change the views and triggers of users that name the index. A column gets its new name only while those work.
+// Without the pragma, SQLite would also change the views and triggers of users that name the index. SQLite renames a column only while
+// all of those are valid, so that comes first. The blocks up to 10 are no words: FTS5 needs them to open the index.
 const parking = `PRAGMA legacy_alter_table = ON;
 	ALTER TABLE embedding_fulltext_search_content RENAME c0 TO string_value;
 	ALTER TABLE embedding_fulltext_search RENAME TO function_chroma_fulltext;
@@ -39,7 +40,7 @@ const unparking = `PRAGMA legacy_alter_table = ON;
 
 const dropOldWords = `DROP TABLE IF EXISTS function_chroma_old_words`
 
-// planParking is empty if the database has no full-text index. A tool like chromadb-ops can have built one beside the parked one.
+// planParking is empty if the database has no full-text index. A tool like chromadb-ops can have built a new index beside the parked index.
 func planParking(ctx context.Context, db sqlite.Reader, situation Situation) (Change, error) {
 	if indexed, err := chromadb.HasFullText(ctx, db); err != nil || !indexed {
 		return nil, err
@@ -88,11 +89,22 @@ func ParkFullText(ctx context.Context, db *sqlite.Stopped, longest time.Duration
 // DropOldWords of a parked index, however long that takes. They include those of deleted documents.
 func DropOldWords(ctx context.Context, db *sqlite.Stopped) error { return db.Exec(ctx, dropOldWords) }
 
+// SizeOfOldWords is the space that DropOldWords frees at least.
+func SizeOfOldWords(ctx context.Context, db sqlite.Reader) int64 {
+	size, _ := db.Number(ctx, `SELECT sum(length(block)) FROM function_chroma_old_words`) // Usually, the table is missing.
+	return size
+}
+
+// IsParked says whether an ordinary table has the name of the full-text index.
+func IsParked(ctx context.Context, db sqlite.Reader) (bool, error) {
+	tables, err := db.Number(ctx, `SELECT count(*) FROM sqlite_schema
+		WHERE name = 'embedding_fulltext_search' AND sql LIKE 'CREATE TABLE %(id INTEGER PRIMARY KEY, string_value)'`)
+	return tables > 0, err
+}
+
 // RestoreFullText builds a parked index again, in one transaction.
 func RestoreFullText(ctx context.Context, db *sqlite.Stopped) error {
-	parked, err := db.Number(ctx, `SELECT count(*) FROM sqlite_schema
-		WHERE name = 'embedding_fulltext_search' AND sql LIKE 'CREATE TABLE %(id INTEGER PRIMARY KEY, string_value)'`)
-	if err != nil || parked == 0 {
+	if parked, err := IsParked(ctx, db); err != nil || !parked {
 		return err
 	}
 	report.Advance(ctx, report.StepIndexDocuments, "", 0, 0)
@@ -107,15 +119,14 @@ func RestoreFullText(ctx context.Context, db *sqlite.Stopped) error {
 	if needed := spaceForFullText(text, int64(disk.FreePages)); float64(needed) > disk.Free {
 		return fmt.Errorf("it needs %s of free space, and the volume has %s", words.Size(needed), words.Size(int64(disk.Free)))
 	}
-	if err := db.Transaction(ctx, func() error {
+	// Also after a rollback, the WAL keeps its size, and the volume would seem to be full.
+	defer func() { _ = db.Exec(ctx, `PRAGMA wal_checkpoint(TRUNCATE)`) }()
+	return db.Transaction(ctx, func() error {
 		if err := db.Exec(ctx, unparking); err != nil {
 			return err
 		}
 		return chromadb.ReindexDocuments(ctx, db)
-	}); err != nil {
-		return err
-	}
-	return db.Exec(ctx, `PRAGMA wal_checkpoint(TRUNCATE)`) // Otherwise the volume would seem to be full.
+	})
 }
 
 // spaceForFullText of some bytes of text. The index is first in the journal, and then also in the database, where it uses the free pages.

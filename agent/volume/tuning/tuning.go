@@ -11,7 +11,6 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/internal/compatibility"
 )
 
 // prefix begins the name of each index.
@@ -26,11 +25,6 @@ func indexes() map[string]string {
 		prefix + "segments": "segments (collection)",
 		prefix + "booleans": "embedding_metadata (key, bool_value, id) WHERE bool_value IS NOT NULL",
 	}
-}
-
-// Suits says whether the statements of a version have been measured.
-func Suits(version compatibility.Version) bool {
-	return version.Known() && slices.Contains([]string{"C", "V2"}, version.Format().Name)
 }
 
 // A Situation says what Plan may do.

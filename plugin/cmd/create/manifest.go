@@ -40,7 +40,7 @@ func (w wish) isDistributed() bool { return w.mode == modeDistributed }
 // sizes of the volume and of the memory. A flag wins over the estimate.
 func (w wish) sizes() (size, memory string) {
 	if w.data.vectors > 0 {
-		return cmp.Or(w.size, w.data.disk()), cmp.Or(w.memory, w.data.memory())
+		return cmp.Or(w.size, w.data.disk(w.image)), cmp.Or(w.memory, w.data.memory())
 	}
 	return cmp.Or(w.size, "10Gi"), cmp.Or(w.memory, sizing.UsualLimit)
 }
@@ -164,7 +164,7 @@ func (d data) validate() error {
 
 // notes about flags that are smaller than the estimate, or that delay the start.
 func (w wish) notes() (notes []string) {
-	for _, flag := range [][3]string{{"--size", w.size, w.data.disk()}, {"--memory", w.memory, w.data.memory()}} {
+	for _, flag := range [][3]string{{"--size", w.size, w.data.disk(w.image)}, {"--memory", w.memory, w.data.memory()}} {
 		if given, err := resource.ParseQuantity(flag[1]); err == nil && w.data.vectors > 0 && given.Cmp(resource.MustParse(flag[2])) < 0 {
 			notes = append(notes, fmt.Sprintf("%s is %s, but these vectors need about %s", flag[0], flag[1], flag[2]))
 		}

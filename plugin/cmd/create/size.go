@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"math"
 
+	"github.com/function-chroma/function-chroma/internal/image"
 	"github.com/function-chroma/function-chroma/internal/sizing"
+	"github.com/function-chroma/function-chroma/plugin/change"
 )
 
 // Data that a Chroma will hold.
@@ -16,6 +18,8 @@ type data struct {
 // BenchmarkSize in test/agent measures this.
 const (
 	diskOfNumber, diskOfDocumentByte, diskOfRecord = 8, 7, 1300
+	// diskOfFullText is for a byte of a document, if the version keeps its full-text index.
+	diskOfFullText = 4
 	// The files of a new index have room for 100 vectors.
 	diskOfCollection, diskOfCollectionDimension = 35_000, 400
 	// diskReserve leaves room for the history and for a compaction.
@@ -33,9 +37,13 @@ func (d data) memory() string {
 	return sizing.Limit(d.collections, d.vectors, d.vectors*d.dimension*bytesOfNumber)
 }
 
-// disk is the size of the volume, as a quantity.
-func (d data) disk() string {
+// disk is the size of the volume, as a quantity. The image is empty for the default one.
+func (d data) disk(serverImage string) string {
 	record := diskOfNumber*float64(d.dimension) + diskOfDocumentByte*float64(d.documentBytes) + diskOfRecord
+	all, _ := image.ParseAllowList([]string{"*"})
+	if release, refused := image.Resolve(change.ImageLike(serverImage), "", all); refused.None() && !release.Version.IsTunable() {
+		record += diskOfFullText * float64(d.documentBytes)
+	}
 	collections := float64(d.collections * (diskOfCollection + diskOfCollectionDimension*d.dimension))
 	return gibibytes(diskReserve * (float64(d.vectors)*record + collections))
 }

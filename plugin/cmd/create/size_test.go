@@ -22,8 +22,15 @@ func TestSizes(t *testing.T) {
 		"TenMillion": {data{10_000_000, 1536, 500, 1}, [2]string{"79Gi", "319Gi"}},
 	}
 	for name, tc := range cases {
-		if diff := cmp.Diff(tc.want, [2]string{tc.data.memory(), tc.data.disk()}); diff != "" {
+		if diff := cmp.Diff(tc.want, [2]string{tc.data.memory(), tc.data.disk("")}); diff != "" {
 			t.Errorf("%s: memory and disk: -want, +got:\n%s", name, diff)
 		}
+	}
+}
+
+func TestDiskOfVersionWithFullTextIndex(t *testing.T) {
+	documents := data{1_000_000, 768, 4000, 1}
+	if diff := cmp.Diff([]string{"67Gi", "96Gi"}, []string{documents.disk("1.5.9"), documents.disk("1.4.1")}); diff != "" {
+		t.Errorf("-want, +got:\n%s", diff)
 	}
 }

@@ -61,6 +61,8 @@ func (v *Volume) prepare(request versions.Request, keepLog bool, memory int64) c
 		return record.RefusedSettings(limits, limits.Outside(v.Settings))
 	case len(v.Unfinished) > 0 && record.LeavesSparse(request.Wanted):
 		return record.RefusedWrites(v.Unfinished)
+	case v.StaysTuned != nil && !request.Wanted.Known():
+		return record.RefusedTuned(v.StaysTuned)
 	case !v.Unreadable && !v.Stalled && !v.Damaged && v.Memory <= memory:
 		return v.Prepare(request, keepLog)
 	}

@@ -28,6 +28,8 @@ type Volume struct {
 	Settings []compatibility.Setting
 	// Unfinished are the collections with sparse writes that the agent cannot finish.
 	Unfinished []string
+	// StaysTuned is why the agent cannot undo its tuning.
+	StaysTuned error
 	// Unreadable by the agent.
 	Unreadable bool
 	// Unwritable says why the agent cannot write to it.

@@ -120,7 +120,7 @@ func (t attemptTracker) cannotStart(server *corev1.ContainerStatus) bool {
 	// While a Pod with the agent ends, the kubelet forgets a failed pull. If the server has started after all, the next
 	// agent finds out.
 	endsAfterAgent := t.pod.Report != nil && t.pod.Deleting && server.ContainerID == ""
-	return neverCreated || endsAfterAgent || t.pod.refusedForCollections() || t.pod.Stuck
+	return neverCreated || endsAfterAgent || t.pod.refusedForContents() || t.pod.Stuck
 }
 
 func (t attemptTracker) asksForPodImage() bool {

@@ -7,6 +7,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/shared/ledger"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/image"
+	"github.com/function-chroma/function-chroma/internal/versions"
 )
 
 // Only the agent sees the collections, and only after the old server has stopped. If it refuses an image because of
@@ -20,7 +21,7 @@ func (in Input) refusalOfImage() chroma.Retry {
 	switch {
 	case in.Pod == nil:
 		ended = refusal.Tried
-	case in.Pod.refusedForCollections():
+	case in.Pod.refusedForContents():
 		refusal = chroma.Retry{
 			Attempts: 1, Last: in.Pod.Created,
 			Refused: in.Pod.SentImage, Message: in.Pod.Report.Message,
@@ -45,7 +46,9 @@ func (j imageJudge) unlessAgentRefused(c Candidate) Candidate {
 	facts.Set(finding.CanRetry, j.readyImage != "")
 	facts.Set(finding.NeverServed, j.readyImage == "") // The data comes from a backup or a clone.
 	found := finding.Finding{Reason: finding.SettingsOutsideLimits, Detail: j.refused.Message, Facts: facts}
-	if version := c.Release.Version; version.Known() && len(version.Format().Limits) == 0 {
+	if version := c.Release.Version; versions.IsStillTuned(j.refused.Message) {
+		found.Reason = finding.TuningNotUndone
+	} else if version.Known() && len(version.Format().Limits) == 0 {
 		found.Reason = finding.SparseWritesUnfinished
 	}
 	return Candidate{Image: c.Image, Release: c.Release, Finding: found}

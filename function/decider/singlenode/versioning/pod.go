@@ -8,6 +8,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/shared/ledger"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
+	"github.com/function-chroma/function-chroma/internal/versions"
 )
 
 // A Pod is what the server's Pod shows about whether its version has started.
@@ -36,9 +37,9 @@ type Pod struct {
 
 func (p *Pod) refusedByAgent() bool { return p.Report != nil && p.Report.State == chroma.VolumeRefused }
 
-// refusedForCollections says whether the agent found collections that the server cannot serve.
-func (p *Pod) refusedForCollections() bool {
-	return p.refusedByAgent() && len(p.Report.Collections) > 0
+// refusedForContents says whether the agent found something in the data that the server cannot serve.
+func (p *Pod) refusedForContents() bool {
+	return p.Report != nil && versions.IsRefusedForContents(*p.Report)
 }
 
 // An Edit says what has run in the Pod, whose image a webhook or a user can have changed.
