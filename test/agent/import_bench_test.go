@@ -44,7 +44,7 @@ func BenchmarkLargeImport(b *testing.B) {
 		b.ReportMetric(0, "ns/op")
 	}
 	report := func(value float64, unit string) { // The results of a long run should not wait for its end.
-		fmt.Printf("%s RESULT %.3f %s\n", time.Now().Format(time.TimeOnly), value, unit)
+		fmt.Fprintf(os.Stdout, "%s RESULT %.3f %s\n", time.Now().Format(time.TimeOnly), value, unit)
 	}
 	for _, part := range []struct{ to, batch int }{{count - 5300, 5000}, {count - 300, 100}, {count, 1}} {
 		took, err := data.Import(b.Context(), at, part.to, part.batch, targets...)

@@ -161,22 +161,27 @@ func differIn(ctx context.Context, chroma *client.Client, collection client.Coll
 		}
 		count += len(page.IDs)
 	}
-	// A filter reads the copy of the documents in the full-text index.
+	if count != len(want) || wrong > 0 || missed > searches/10 {
+		return fmt.Sprintf("%d records instead of %d, %d of them wrong, %d of %d searches missed", count, len(want), wrong, missed, searches)
+	}
+	return differInFilter(ctx, chroma, collection, want)
+}
+
+// differInFilter tests the copy of the documents in the full-text index, which only filters read.
+func differInFilter(ctx context.Context, chroma *client.Client, collection client.Collection, want map[int]record) string {
 	matches, err := chroma.Get(ctx, collection.ID, client.Selection{WhereDocument: map[string]any{"$contains": "1"}, Include: []string{"documents"}})
 	if err != nil {
 		return err.Error()
 	}
-	matching := 0
+	var matching []string
 	for id, r := range want {
 		if strings.Contains(strconv.Itoa(r.document), "1") {
-			if matching++; !slices.Contains(matches.IDs, strconv.Itoa(id)) {
-				wrong++
-			}
+			matching = append(matching, strconv.Itoa(id))
 		}
 	}
-	wrong += max(0, len(matches.IDs)-matching)
-	if count != len(want) || wrong > 0 || missed > searches/10 {
-		return fmt.Sprintf("%d records instead of %d, %d of them wrong, %d of %d searches missed", count, len(want), wrong, missed, searches)
+	slices.Sort(matching)
+	if slices.Sort(matches.IDs); !slices.Equal(matching, matches.IDs) {
+		return fmt.Sprintf("a filter on documents finds %d records, which are not the %d that match", len(matches.IDs), len(matching))
 	}
 	return ""
 }
