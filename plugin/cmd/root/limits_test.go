@@ -82,7 +82,7 @@ func TestUpgradeRefusesSettingsOutsideLimits(t *testing.T) {
 
 func TestRestartTriesRefusedImageAgain(t *testing.T) {
 	skip.Below(t, level.Merge)
-	for _, state := range []string{"blocked-settings", "blocked-sparse-writes"} {
+	for _, state := range []string{"blocked-settings", "blocked-sparse-writes", "blocked-tuning"} {
 		server := fixture.Serve(t, fixture.Load(t, state)...)
 		if got := fixture.Run(t, server, "", "restart", "demo", "-n", "default", "--yes"); got.Code != exit.Fine || len(server.Changes()) != 1 {
 			t.Errorf("%s: want the Pod deleted, got %v:\n%s", state, server.Changes(), got)

@@ -27,7 +27,6 @@ func unseen() map[finding.Reason]string {
 		finding.RestoreCancelled:         "it takes a restore through the API, like RestoreRefused",
 		finding.LossAccepted:             "it takes a command, which TestAdviceAcceptsEmptiedVolume runs",
 		finding.KeptData:                 "it is good news like StartedEmpty, and is tested in test/scenarios",
-		finding.TuningNotUndone:          "it is shown like SparseWritesUnfinished, and is tested in test/scenarios",
 		finding.BackupOverdue:            "it takes more than the hour of a scenario, and is tested in function/decider/singlenode",
 		finding.BackupInvalid:            "the API server refuses such a spec, so it is tested in function/composition",
 		finding.BackupNeedsLocalVald:     "it takes a Vald with backups, which vald_backup_lint_test.go shows",
