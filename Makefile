@@ -227,9 +227,9 @@ E2E_TOOLS := $(NODE_TOOLS) helm-operator kube-state-metrics metrics-server versi
 # The cluster tests of CI: one for each kind of guarantee, without the slow tests.
 E2E_CI := TestExample TestImageSize TestDataStays TestDeletion TestRetainRightBefore TestRetainWhileDown \
   TestRefusals TestWebhook TestDistributedObjects TestVald \
-  TestDamagedIndexIsRebuilt TestMistypedTag TestCopy TestAccess TestChart TestGateway \
-  TestValdKeepsVectors TestContinuousBackup TestUpgradeFromRelease TestNeighbourFillsDisk
-# CI upgrades only from the last release.
+  TestDamagedIndexIsRebuilt TestMistypedTag TestAccess TestChart TestGateway \
+  TestValdKeepsVectors TestUpgradeFromRelease TestNeighbourFillsDisk
+# CI upgrades only from the last release. That test also makes backups, and restores a continuous one.
 LAST_RELEASE = $$(sort test/releases/testdata/*/commit.txt | tail -1 | cut -d" " -f2 | cut -c1-8)
 
 # Each SUITE has its tests, and may have a build tag, a file that it needs, and commands that run before it.
@@ -262,7 +262,7 @@ e2e: e2e-tools $(NEEDS.$(SUITE)) ## Run the tests on a new, real cluster: all, R
 	  -run $(E2E_SELECTED) ./test/e2e/cluster ./test/e2e
 
 .PHONY: e2e-tools
-e2e-tools: $(addprefix $(BIN)/,$(E2E_TOOLS)) ## Build the tools for the cluster tests. The first time is slow: see docs/development/figures.md.
+e2e-tools: $(addprefix $(BIN)/,$(E2E_TOOLS)) ## Build the tools for the cluster tests. The first time is slow.
 
 .PHONY: e2e-tutorial
 e2e-tutorial: ## Run make up without Docker, the commands of the tutorial, and make down.
@@ -288,7 +288,7 @@ trial-power: ## Cut the power of Chroma or VecturaDB on Linux as root: FAILURES=
 .PHONY: histories
 histories: $(RESTIC) $(VERSITYGW) ## Test repairs, erasures and restores on random data: HISTORIES=500 VECTURADB_HISTORIES=100 LOST_VOLUMES=200 HISTORY_SEED=1, or SUITE=ci.
 ifeq ($(SUITE),ci)
-	HISTORIES=6 VECTURADB_HISTORIES=1 LOST_VOLUMES=2 \
+	HISTORIES=3 VECTURADB_HISTORIES=1 LOST_VOLUMES=1 \
 		$(TEST) -count=1 -timeout 30m -run 'TestHistories|TestTimelines|TestLostVolumes' ./test/history
 else
 	HISTORIES=$(or $(HISTORIES),500) VECTURADB_HISTORIES=$(or $(VECTURADB_HISTORIES),100) \

@@ -18,7 +18,6 @@ spec:
     keep: {daily: 7, weekly: 4}
   distributed:
     version: 52ce844
-    profile: Production
     postgres:
       host: sysdb.example.eu-west-1.rds.amazonaws.com
       database: sysdb

@@ -10,7 +10,6 @@ spec:
   mode: distributed
   distributed:
     version: 52ce844
-    profile: Production
     postgres:
       host: postgres
       credentialsSecret:

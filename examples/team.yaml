@@ -7,7 +7,7 @@ metadata:
   namespace: default
 spec:
   image: docker.io/chromadb/chroma:1.5.9
-  # Enough for half a million vectors with 384 dimensions: see docs/start/sizing.md.
+  # Enough for half a million vectors with 384 dimensions: see docs/guides/capacity.md.
   storage:
     size: 10Gi
     maxSize: 100Gi

@@ -34,12 +34,8 @@ spec:
       agent:
         ngt:
           dimension: 768
-          searchEdgeSize: 50
         persistentVolume:
           enabled: true
-      indexer:
-        indexDuration: 1m
-        saveDuration: 10m
       gateway:
         indexReplica: 3
         ingress:
@@ -79,12 +75,8 @@ spec:
       agent:
         ngt:
           dimension: 768
-          searchEdgeSize: 50
         persistentVolume:
           enabled: true
-      indexer:
-        indexDuration: 1m
-        saveDuration: 10m
       gateway:
         indexReplica: 3
         ingress:

@@ -57,7 +57,6 @@ spec:
         ngt:
           dimension: 768
           distanceType: cos
-          searchEdgeSize: 50
         persistentVolume:
           enabled: true
       indexer:

@@ -25,22 +25,18 @@ spec:
       agent:
         ngt:
           dimension: 3 # The length of your vectors. A later change loses the stored vectors.
-          searchEdgeSize: 50 # With the default of 10, searches miss many of the nearest vectors.
         persistentVolume:
           enabled: true
           storageClass: standard # A StorageClass of your cluster.
       gateway:
         indexReplica: 1
-        serviceType: ClusterIP
       discoverer:
         kind: Deployment
       indexer:
         indexDuration: 2s # A search finds only indexed vectors.
-        saveDuration: 1m # A crash loses the vectors since the last save.
       overlay:
         spec:
           defaults:
-            image: {tag: v1.8.1}
             observability: {enabled: false} # It needs an OpenTelemetry collector.
           # The small CPU requests leave room for Kubernetes, Crossplane and the Vald Helm Operator.
           agent:
@@ -55,4 +51,3 @@ spec:
           manager:
             index:
               resources: {requests: {cpu: 20m}}
-              indexer: {auto_index_length: 1} # By default, fewer than 100 new vectors wait for an hour or more.

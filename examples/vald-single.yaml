@@ -17,20 +17,17 @@ spec:
         ngt:
           dimension: 384 # The length of your vectors.
           distanceType: cos
-          searchEdgeSize: 50 # With the default of 10, searches miss many of the nearest vectors.
         persistentVolume:
           enabled: true # The function computes the size from the memory of an agent.
           storageClass: standard # A StorageClass of your cluster.
       gateway:
         indexReplica: 2 # Two agents store each vector.
-        serviceType: ClusterIP
         ingress: {enabled: true, host: products.example.org}
-      indexer: {indexDuration: 1m, saveDuration: 10m} # Searches find only indexed vectors. A crash loses unsaved ones.
       discoverer: {kind: Deployment}
       defaults: {logLevel: info}
       overlay:
         spec:
-          # All but auto_index_length is for a lost Node: see docs/guides/vald-data.md.
+          # All of this is for a lost Node: see docs/guides/vald.md.
           agent:
             tolerations: &tolerations # The last two repeat those of the node pools, which this list replaces.
               # Writes fail until Kubernetes evicts a lost agent. By default, it waits five minutes.
@@ -40,7 +37,6 @@ spec:
           manager:
             index:
               tolerations: *tolerations
-              indexer: {auto_index_length: 1} # Otherwise, an agent with fewer than 100 new vectors waits up to an hour.
           discoverer: {minReplicas: 2}
           defaults:
             grpc:

@@ -71,7 +71,7 @@ func TestFatalReadIsNotSentAgain(t *testing.T) {
 			options := Options{Server: to, HoldTimeout: 10 * time.Second, Distributed: true, Log: slog.New(slog.DiscardHandler)}
 			if behindProxy {
 				listener := listen(t, "127.0.0.1:0")
-				go proxy.Server{}.Serve(t.Context(), listener, proxy.NewForFrontend(to, tokens(t)))
+				go proxy.Server{}.Serve(t.Context(), listener, proxy.NewForFrontend(to, tokens(t), func() int { return 0 }))
 				options.Server, options.Tokens = &url.URL{Scheme: "http", Host: listener.Addr().String()}, tokens(t)
 			}
 			got := serve(t, options).send(t.Context(), "reader", http.MethodPost, c.items+"/get", strings.NewReader(`{"where":`+anyOf(20_000, `{"a":1}`)+"}"))

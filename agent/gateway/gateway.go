@@ -1,5 +1,3 @@
-// Package gateway holds the requests of clients while the server restarts, and sends them when it is back. It never repeats a write that the
-// server may have got.
 package gateway
 
 import (
@@ -46,8 +44,6 @@ type Options struct {
 	Log         *slog.Logger
 	// Distributed says that the server is the frontend of a distributed Chroma.
 	Distributed bool
-	// Backlog is how many bytes of large records may wait for the compactor in one collection. Zero: no limit.
-	Backlog int
 	// Origins that the server allows in browsers. They count until the server has said otherwise.
 	Origins []string
 }
@@ -90,7 +86,6 @@ func New(ctx context.Context, options Options) *Gateway {
 		requests: share.NewPool(MostHeld), anonymous: share.NewPool(mostAnonymous), sending: share.NewQueue(mostToServer),
 		bytes: buffer.Budget{Most: MostBytes, Largest: largestBody, Reserved: ReservedBytes},
 	}
-	h.collections.Backlog = options.Backlog
 	h.metrics = newMetrics(h)
 	log := proxy.Log(options.Log)
 	// The server's agent logs the other requests.

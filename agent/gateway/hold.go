@@ -11,7 +11,6 @@ import (
 	"github.com/function-chroma/function-chroma/agent/proxy/buffer"
 	"github.com/function-chroma/function-chroma/agent/proxy/cors"
 	"github.com/function-chroma/function-chroma/agent/proxy/share"
-	"github.com/function-chroma/function-chroma/internal/intake"
 )
 
 // Why a request gets no answer from the server.
@@ -42,7 +41,6 @@ type holder struct {
 	timeout   time.Duration
 	// distributed says that the server is a frontend, with components behind it.
 	distributed bool
-	collections intake.Collections
 	origins     *cors.Origins
 	// requests that are held, with a token and without one.
 	requests, anonymous *share.Pool
@@ -60,12 +58,9 @@ func (h *holder) RoundTrip(request *http.Request) (response *http.Response, err 
 		return nil, err
 	}
 	e := &exchange{request: request, effect: proxy.EffectOf(request), body: content, arrived: time.Now()}
-	switch {
-	case e.effect == proxy.Deletes && content.Whole():
+	if e.effect == proxy.Deletes && content.Whole() {
 		response, err = h.delete(e)
-	case h.distributed:
-		response, err = h.deliverChecked(e)
-	default:
+	} else {
 		response, err = h.deliver(e)
 	}
 	h.metrics.observe(e.held, err)

@@ -9,7 +9,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/function-chroma/function-chroma/agent/proxy"
-	"github.com/function-chroma/function-chroma/internal/intake"
 )
 
 // How the wait of a request ends.
@@ -59,7 +58,7 @@ func newMetrics(of *holder) metrics {
 func (m metrics) observe(held time.Duration, err error) {
 	result := resultSent
 	switch {
-	case errors.Is(err, errTimeout), errors.Is(err, intake.ErrBacklog):
+	case errors.Is(err, errTimeout):
 		result = resultTimeout
 	case errors.Is(err, errFull):
 		result = resultFull

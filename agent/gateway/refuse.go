@@ -6,7 +6,6 @@ import (
 	"net/http"
 
 	"github.com/function-chroma/function-chroma/agent/proxy"
-	"github.com/function-chroma/function-chroma/internal/intake"
 )
 
 // refuse a request that got no answer from the server.
@@ -20,20 +19,7 @@ func (h *holder) refuse(response http.ResponseWriter, err error) {
 
 func (h *holder) explain(err error) (status int, message string) {
 	const notSent, see = " The request changed nothing. Try again later.", " If this lasts, run kubectl chroma status."
-	large, isLarge := errors.AsType[intake.Error](err)
-	batch, isLargeBatch := errors.AsType[intake.BatchError](err)
 	switch {
-	case isLargeBatch:
-		return http.StatusRequestEntityTooLarge, batch.Error()
-	case isLarge:
-		return http.StatusBadRequest, large.Error()
-	case errors.Is(err, intake.ErrBacklog):
-		return http.StatusTooManyRequests, fmt.Sprintf("More than %d MiB of this collection would wait "+
-			"for the compactor, which could run out of memory.%s If this lasts, run kubectl chroma status, "+
-			"or raise the memory limits in spec.distributed.", h.collections.Backlog>>20, notSent)
-	case errors.Is(err, errLargeBody):
-		return http.StatusRequestEntityTooLarge,
-			fmt.Sprintf("The body has more than %d MiB. Nothing was written. Send fewer records at a time.", largestBody>>20)
 	case errors.Is(err, errAway):
 		return http.StatusServiceUnavailable, fmt.Sprintf("The Chroma server did not answer within %s.", h.timeout) + notSent + see
 	case errors.Is(err, errBusy):

@@ -23,7 +23,7 @@ import (
 
 const (
 	serviceIP, oldIP, newIP, dnsIP = "127.0.1.1", "127.0.1.2", "127.0.1.3", "127.0.1.4"
-	// statedTime is that of docs/guides/gateway.md.
+	// statedTime is that of the limits of GatewayAvailable.
 	statedTime = 20 * time.Second
 	// beyondBuffers is the size of a body that does not fit into the buffers of a connection.
 	beyondBuffers = 32 << 20

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/proxy/harm"
+	"github.com/function-chroma/function-chroma/agent/proxy/indexable"
+	"github.com/function-chroma/function-chroma/agent/proxy/recheck"
 	"github.com/function-chroma/function-chroma/internal/token"
 )
 
@@ -17,8 +19,8 @@ import (
 const longestLookup = 10 * time.Second
 
 // NewForFrontend returns a proxy for a frontend of distributed Chroma. It has no database to read, so it asks the
-// frontend who owns a collection.
-func NewForFrontend(frontend *url.URL, tokens *Tokens, observers ...func(Request)) http.Handler {
+// frontend who owns a collection. Backlog returns how many bytes of large records may wait for the compactor in a collection.
+func NewForFrontend(frontend *url.URL, tokens *Tokens, backlog func() int, observers ...func(Request)) http.Handler {
 	client := &http.Client{Transport: NewTransport(&net.Dialer{}), Timeout: longestLookup}
 	find := func(expected token.Scope) FindOwners {
 		return func(ctx context.Context, id string, found func(id, tenant, database string)) error {
@@ -30,10 +32,39 @@ func NewForFrontend(frontend *url.URL, tokens *Tokens, observers ...func(Request
 			return lookUp(ctx, client, address, found)
 		}
 	}
+	transport := indexable.NewTransport(NoticingEnds(NewTransport(&net.Dialer{})), writeKindOf, backlog)
 	return newProxy(frontend, backend{
-		kind: harm.Distributed, transport: NoticingEnds(NewTransport(&net.Dialer{})), find: find,
+		kind: harm.Distributed, transport: recheck.NewTransport(transport, filterKindOf), find: find,
 		refusal: func() error { return nil },
 	}, tokens, observers)
+}
+
+func writeKindOf(request *http.Request) indexable.Kind {
+	switch callIn(request).name {
+	case "create_collection", "update_collection":
+		return indexable.Description
+	case "collection_add":
+		return indexable.Add
+	case "collection_update", "collection_upsert":
+		return indexable.Merge
+	}
+	return indexable.Unchecked
+}
+
+func filterKindOf(request *http.Request) recheck.Kind {
+	switch callIn(request).name {
+	case "collection_get":
+		return recheck.Get
+	case "collection_query":
+		return recheck.Query
+	case "collection_delete":
+		return recheck.Delete
+	case "collection_search":
+		return recheck.Search
+	case "collection_conditional_get":
+		return recheck.TransactionGet
+	}
+	return recheck.Unfiltered
 }
 
 // lookUp reports the owner that the answer names, not the one that the request expects.

@@ -36,7 +36,7 @@ func TestFrontendOwners(t *testing.T) {
 	mounted.Secret(t, whole, map[string]string{"admin": "admin"})
 	mounted.Secret(t, limited, map[string]string{"shop": "{token: shop, tenant: acme}"})
 	tokens := proxy.NewTokens(whole, limited, "", func(err error) { t.Error(err) })
-	handler := proxy.NewForFrontend(&url.URL{Scheme: "http", Host: frontend.Listener.Addr().String()}, tokens)
+	handler := proxy.NewForFrontend(&url.URL{Scheme: "http", Host: frontend.Listener.Addr().String()}, tokens, func() int { return 0 })
 	listener, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

@@ -70,8 +70,14 @@ func HeartbeatOf(server *url.URL) string {
 const MessageEnded = "The Chroma server crashed or was killed while it worked on this request. The request may be the cause, " +
 	"for example if it reads more records than fit into the server's memory. Run kubectl chroma status before you send it again."
 
+// A refusal is an error of a transport that has its own answer.
+type refusal interface {
+	error
+	HTTPStatus() int
+}
+
 func refuseUnanswered(response http.ResponseWriter, err error) {
-	if refused, isFault := errors.AsType[fault.Error](err); isFault {
+	if refused, is := errors.AsType[refusal](err); is {
 		Refuse(response, refused.HTTPStatus(), refused.Error())
 		return
 	}

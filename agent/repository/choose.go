@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/function-chroma/function-chroma/agent/restic"
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/catalog"
 )
@@ -15,6 +16,8 @@ type Chosen struct {
 	catalog.Backup
 
 	Warnings []string
+	// Alarm is nil unless the backup reports a loss that is still open.
+	Alarm *v1alpha1.BackupStatus
 }
 
 // Choose a backup to restore.
@@ -24,7 +27,7 @@ func (r Repository) Choose(ctx context.Context, choice catalog.Choice) (Chosen, 
 		return Chosen{}, err
 	}
 	chosen, err := all.Choose(choice)
-	return Chosen{Backup: chosen, Warnings: all.Warnings(chosen)}, err
+	return Chosen{Backup: chosen, Warnings: all.Warnings(chosen), Alarm: all.Alarm(chosen)}, err
 }
 
 // ChooseOwn chooses the backup for a new object. Each error except a catalog.NoBackupError is a doubt.
@@ -34,7 +37,7 @@ func (r Repository) ChooseOwn(ctx context.Context, choice catalog.Choice) (Chose
 		return Chosen{}, fmt.Errorf("cannot tell whether there is a backup of %s: %w", choice.Of, err)
 	}
 	chosen, err := all.ChooseOwn(choice)
-	return Chosen{Backup: chosen, Warnings: all.Warnings(chosen)}, err
+	return Chosen{Backup: chosen, Warnings: all.Warnings(chosen), Alarm: all.Alarm(chosen)}, err
 }
 
 // ChooseDescendant is ChooseOwn for an object with a source. Each error except catalog.ErrNewSource is a doubt.
@@ -47,7 +50,7 @@ func (r Repository) ChooseDescendant(
 	}
 	const note = "This backup continues the data of spec.storage.source, so you can remove that field."
 	chosen, err := all.ChooseDescendant(choice, from)
-	return Chosen{Backup: chosen, Warnings: append(all.Warnings(chosen), note)}, err
+	return Chosen{Backup: chosen, Warnings: append(all.Warnings(chosen), note), Alarm: all.Alarm(chosen)}, err
 }
 
 // listOwn lists the repository of a new object, which may not exist yet.

@@ -204,7 +204,7 @@ func TestHistoryGivesWayOnlyIfThatHelps(t *testing.T) {
 	n.write(12) // The history takes 20 MB.
 	maker := keeper.RoomMaker{
 		Gauge: &keeper.Gauge{
-			Folder: folder, Guard: brake.NewGuard(folder), State: &sync.Mutex{}, Memory: func() (_, _ int64) { return 0, 0 },
+			Folder: folder, Guard: brake.NewGuard(folder), State: &sync.Mutex{}, Memory: func() (_, _, _ int64) { return 0, 0, 0 },
 		},
 		Keeper: &keeper.Keeper{Folder: folder, History: time.Hour}, Log: func(err error) { t.Error(err) },
 	}

@@ -77,7 +77,7 @@ func (n *notes) serve(version, folder string) v1alpha1.VolumeStatus {
 	status, err := prepare.Run(n.t.Context(), folder, optionsFor(n.t, "chroma="+version))
 	must(n.t, err)
 	n.running = server.Start(n.t, server.Require(n.t, version), server.Options{Volume: folder})
-	n.chroma = client.New(n.running.URL)
+	n.chroma = patientClient(n.running)
 	return status
 }
 

@@ -44,7 +44,7 @@ func TestDroppedTableFailsNoRequestAfterOneRound(t *testing.T) {
 				n.t.Errorf("want a checked volume, got %+v: %v", status, err)
 			}
 			n.running = server.Start(n.t, server.Require(n.t, testVersion), server.Options{Volume: n.folder})
-			n.chroma = client.New(n.running.URL)
+			n.chroma = patientClient(n.running)
 		}
 	}
 	for name, tc := range map[string]struct {

@@ -66,7 +66,7 @@ func (n *nightly) prepare(options prepare.Options) v1alpha1.VolumeStatus {
 func (n *nightly) start(options prepare.Options) v1alpha1.VolumeStatus {
 	status := n.prepare(options)
 	n.running = server.Start(n.t, server.Require(n.t, testVersion), server.Options{Volume: n.folder})
-	n.chroma = client.New(n.running.URL)
+	n.chroma = patientClient(n.running)
 	must(n.t, keeper.Keep(n.t.Context(), n.folder))
 	return status
 }
@@ -134,7 +134,7 @@ func (n *nightly) look() {
 }
 
 func (n *nightly) lookWith(guard *brake.Guard) {
-	gauge := keeper.Gauge{Folder: n.folder, Name: "apps/demo-1", Guard: guard, State: &sync.Mutex{}, Memory: func() (_, _ int64) { return 0, 0 }}
+	gauge := keeper.Gauge{Folder: n.folder, Name: "apps/demo-1", Guard: guard, State: &sync.Mutex{}, Memory: func() (_, _, _ int64) { return 0, 0, 0 }}
 	must(n.t, gauge.Look(n.t.Context()))
 }
 

@@ -125,7 +125,7 @@ func TestForeignIndexFeedsNoLog(t *testing.T) {
 		t.Errorf("want the files of the foreign index, got %v", kept)
 	}
 	s.running = server.Start(t, server.Require(t, server.VecturaDB), server.Options{Volume: s.folder})
-	s.chroma = client.New(s.running.URL)
+	s.chroma = patientClient(s.running)
 	found, err := s.chroma.Get(t.Context(), s.id("mixed"), client.Selection{Include: []string{"documents"}})
 	must(t, err)
 	if len(found.IDs) != 10 {

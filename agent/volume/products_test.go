@@ -80,7 +80,7 @@ func (s *shared) startWith(version string, o prepare.Options) v1alpha1.VolumeSta
 		s.t.Fatalf("before %s: want protected data, got %+v", version, status)
 	}
 	s.running = server.Start(s.t, server.Require(s.t, version), server.Options{Volume: s.folder})
-	s.chroma = client.New(s.running.URL)
+	s.chroma = patientClient(s.running)
 	must(s.t, keeper.Keep(s.t.Context(), s.folder))
 	return status
 }
@@ -386,7 +386,7 @@ func TestPurgedLogGetsSparseVectors(t *testing.T) {
 	t.Parallel()
 	s := newShared(t)
 	s.running = server.Start(t, server.Require(t, server.VecturaDB), server.Options{Volume: s.folder})
-	s.chroma = client.New(s.running.URL)
+	s.chroma = patientClient(s.running)
 	s.create("docs", true)
 	s.call(http.MethodPost, "/"+s.id("docs")+"/add", map[string]any{
 		"ids": []string{"first"}, "embeddings": [][]float32{make([]float32, 16)}, "metadatas": []json.RawMessage{json.RawMessage(words(1, "a"))},

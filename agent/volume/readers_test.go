@@ -22,7 +22,6 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
-	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -35,7 +34,7 @@ func (n *nightly) withoutWAL() {
 	must(n.t, err)
 	must(n.t, db.Close())
 	n.running = server.Start(n.t, server.Require(n.t, testVersion), server.Options{Volume: n.folder})
-	n.chroma = client.New(n.running.URL)
+	n.chroma = patientClient(n.running)
 }
 
 // readThenWrite sends the requests whose transactions read before they write.

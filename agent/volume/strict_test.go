@@ -38,7 +38,7 @@ func TestVecturaDBServesRecordsWithoutVectors(t *testing.T) {
 	t.Parallel()
 	s := newShared(t)
 	s.running = server.Start(t, server.Require(t, server.VecturaDB), server.Options{Volume: s.folder})
-	s.chroma = client.New(s.running.URL)
+	s.chroma = patientClient(s.running)
 	s.call(http.MethodPost, "", json.RawMessage(`{"name":"docs","configuration":{"hnsw":{"sync_threshold":5}}}`), nil)
 	must(t, s.chroma.Add(t.Context(), s.id("docs"), numbered(0, 10)))
 	s.stop()
@@ -48,7 +48,7 @@ func TestVecturaDBServesRecordsWithoutVectors(t *testing.T) {
 		status, err := prepare.Run(t.Context(), s.folder, s.options(server.VecturaDB))
 		must(t, err)
 		s.running = server.Start(t, server.Require(t, server.VecturaDB), server.Options{Volume: s.folder})
-		s.chroma = client.New(s.running.URL)
+		s.chroma = patientClient(s.running)
 		found, err := s.chroma.Get(t.Context(), s.id("docs"), client.Selection{Include: []string{"documents"}})
 		must(t, err)
 		if diff := cmp.Diff([]any{v1alpha1.VolumeIndexDamaged, 10}, []any{status.State, len(found.IDs)}); diff != "" {

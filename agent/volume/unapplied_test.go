@@ -13,7 +13,6 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/support/level"
 	"github.com/function-chroma/function-chroma/test/support/server"
-	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -31,7 +30,7 @@ func TestUnknownFormatWithSparseWritesRefusesChroma(t *testing.T) {
 			t.Fatalf("before %s: want data that is not checked, got %+v: %v", version, status, err)
 		}
 		s.running = server.Start(t, server.Require(t, program), server.Options{Volume: s.folder})
-		s.chroma = client.New(s.running.URL)
+		s.chroma = patientClient(s.running)
 	}
 	startAs(later, server.VecturaDB)
 	entries := ""

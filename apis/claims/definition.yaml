@@ -76,7 +76,7 @@ spec:
               ChromaSpec is the desired state. In mode distributed, the API server refuses affinity, hibernate, maxMemory, storage.history,
               storage.keepLog, storage.maxSize, storage.metadata, storage.source and storage.tuning.
               The fields access, backup, gateway, imagePullSecrets,
-              podMetadata and serviceAccountName work there, and telemetry works with a profile. The other fields of a single-node
+              podMetadata and serviceAccountName work there, and telemetry works without the profile Chart. The other fields of a single-node
               Chroma have no effect there, and the condition FieldsIgnored lists them.
             properties:
               access:
@@ -2606,7 +2606,7 @@ spec:
                       maxConcurrentRequests:
                         description: |-
                           MaxConcurrentRequests is how many reads, and how many writes, each frontend accepts for one collection at a time. Further ones get
-                          the status 429. It needs the profile Production. Default: 256.
+                          the status 429. It does not work with the profile Chart. Default: 256.
                         format: int32
                         maximum: 100000
                         minimum: 1
@@ -3989,10 +3989,12 @@ spec:
                         ''verify-full'']'
                   profile:
                     description: |-
-                      Profile Production closes the ports of the components, deletes old logs from the bucket, sizes the caches, and runs the Pods at the
-                      Pod Security level restricted. Without it, the objects are those of Chroma's chart for developers. A change restarts all components.
+                      Profile Production is the default. It closes the ports of the components, makes filters right, deletes old logs from the bucket,
+                      sizes the caches, and runs the Pods at the Pod Security level restricted. With Chart, the objects are those of ChromaDB.Operator,
+                      which have none of that. A change restarts the components whose Pods it changes.
                     enum:
                     - Production
+                    - Chart
                     type: string
                   queryService:
                     description: QueryService answers queries.
@@ -5661,10 +5663,11 @@ spec:
                 type: object
                 x-kubernetes-validations:
                 - fieldPath: .frontend.maxConcurrentRequests
-                  message: 'maxConcurrentRequests needs a profile: set distributed.profile:
-                    Production'
+                  message: 'maxConcurrentRequests has no effect with the profile Chart:
+                    remove one of them'
                   reason: FieldValueForbidden
-                  rule: has(self.profile) || !has(self.frontend) || !has(self.frontend.maxConcurrentRequests)
+                  rule: '!has(self.profile) || self.profile != ''Chart'' || !has(self.frontend)
+                    || !has(self.frontend.maxConcurrentRequests)'
               exactSearch:
                 description: |-
                   The agent speeds up filters, unless this field is false. Then it only corrects their answers, and Chroma does all other work.
@@ -6475,12 +6478,11 @@ spec:
               reason: FieldValueForbidden
               rule: self.mode != 'distributed' || !has(self.hibernate) || !self.hibernate
             - fieldPath: .telemetry
-              message: 'in mode distributed, telemetry needs a profile: set distributed.profile:
-                Production, or create a Service otel-collector in the namespace of
-                this Chroma'
+              message: 'telemetry has no effect with the profile Chart: remove distributed.profile,
+                or create a Service otel-collector in the namespace of this Chroma'
               reason: FieldValueForbidden
-              rule: self.mode != 'distributed' || !has(self.telemetry) || has(self.distributed)
-                && has(self.distributed.profile)
+              rule: self.mode != 'distributed' || !has(self.telemetry) || !has(self.distributed)
+                || !has(self.distributed.profile) || self.distributed.profile != 'Chart'
             - fieldPath: .podMetadata.labels
               message: 'the components find each other by the labels app and member-type:
                 remove them'
@@ -6635,7 +6637,7 @@ spec:
                     properties:
                       agent:
                         description: Agent of Vald that has lost its index, if that
-                          is a cause.
+                          is a cause. Commas separate several.
                         type: string
                       at:
                         description: 'At is the second to restore, if the steps of
@@ -7033,7 +7035,7 @@ spec:
                     properties:
                       agent:
                         description: Agent of Vald that has lost its index, if that
-                          is a cause.
+                          is a cause. Commas separate several.
                         type: string
                       at:
                         description: 'At is the second to restore, if the steps of
@@ -7436,7 +7438,7 @@ spec:
                     x-kubernetes-int-or-string: true
                   refusedMemory:
                     description: RefusedMemory is a limit whose Pod did not start.
-                      It is tried again after six hours.
+                      It is tried again after six hours, or sooner after a kill.
                     properties:
                       limit:
                         anyOf:
@@ -7457,6 +7459,16 @@ spec:
                     - limit
                     - time
                     type: object
+                  refusedStorage:
+                    anyOf:
+                    - type: integer
+                    - type: string
+                    description: RefusedStorage is a size that the volume needed,
+                      and that its driver could not provide. The PVC asks for less
+                      instead.
+                    maxLength: 64
+                    pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
+                    x-kubernetes-int-or-string: true
                   storage:
                     anyOf:
                     - type: integer
@@ -7466,6 +7478,35 @@ spec:
                     maxLength: 64
                     pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                     x-kubernetes-int-or-string: true
+                  storageWait:
+                    description: StorageWait is set while the volume lacks the size
+                      that the PVC requests.
+                    properties:
+                      capacity:
+                        anyOf:
+                        - type: integer
+                        - type: string
+                        description: Capacity of the PVC.
+                        maxLength: 64
+                        pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
+                        x-kubernetes-int-or-string: true
+                      request:
+                        anyOf:
+                        - type: integer
+                        - type: string
+                        description: Request of the PVC.
+                        maxLength: 64
+                        pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
+                        x-kubernetes-int-or-string: true
+                      since:
+                        description: Since is the time at which the wait began.
+                        format: date-time
+                        type: string
+                    required:
+                    - capacity
+                    - request
+                    - since
+                    type: object
                 type: object
               stalledCollections:
                 description: StalledCollections are up to five collections whose indexing
@@ -7600,11 +7641,21 @@ spec:
                         description: 'IndexLacksRoom: an index was not built, because
                           it does not fit on the volume.'
                         type: boolean
-                      memory:
-                        description: Memory that the server uses, or will use for
-                          its indexes. It is set only above 80 % of the limit.
+                      killedAt:
+                        description: KilledAt is the Unix time at which the agent
+                          last saw the kernel kill the server for lack of memory.
                         format: int64
                         type: integer
+                      memory:
+                        description: Memory that the server uses, or will use for
+                          its indexes. It is set only above 80 % of the limit, or
+                          if the limit is only seconds away.
+                        format: int64
+                        type: integer
+                      nodeDisk:
+                        description: 'NodeDisk: that file system is the Node''s own,
+                          so the kubelet evicts Pods when it fills.'
+                        type: boolean
                       restartBuildsIndex:
                         description: 'RestartBuildsIndex: the volume has grown since.'
                         type: boolean

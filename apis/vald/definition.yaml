@@ -415,9 +415,9 @@ spec:
                             description: NGT is the index.
                             properties:
                               creationEdgeSize:
-                                default: 20
-                                description: CreationEdgeSize is the number of edges
-                                  that a new node of the graph gets.
+                                description: 'CreationEdgeSize is the number of edges
+                                  that a new node of the graph gets. Default: 50,
+                                  and 20 with the defaults of the Vald Operator.'
                                 format: int64
                                 type: integer
                               dimension:
@@ -465,9 +465,9 @@ spec:
                                 - uint8
                                 type: string
                               searchEdgeSize:
-                                default: 10
-                                description: SearchEdgeSize is the number of edges
-                                  of a node that a search follows.
+                                description: 'SearchEdgeSize is the number of edges
+                                  of a node that a search follows. Default: 100, and
+                                  10 with the defaults of the Vald Operator.'
                                 format: int64
                                 type: integer
                             required:
@@ -475,7 +475,8 @@ spec:
                             type: object
                           persistentVolume:
                             description: 'PersistentVolume stores the index. Empty:
-                              the index is only in memory.'
+                              a new Vald has volumes, and one with the defaults of
+                              the Vald Operator has none.'
                             properties:
                               accessMode:
                                 description: 'AccessMode of the volumes. Empty: the
@@ -485,9 +486,9 @@ spec:
                                 description: Enabled is true if the agents have volumes.
                                 type: boolean
                               storageClass:
-                                description: 'StorageClass of the volumes. Empty:
-                                  the class in vald.config in the settings of the
-                                  installation.'
+                                description: |-
+                                  StorageClass of the volumes. Empty: the class in vald.config in the settings of the installation, or else the default class of the cluster.
+                                  With the defaults of the Vald Operator, that is the class standard.
                                 type: string
                             required:
                             - enabled
@@ -564,8 +565,9 @@ spec:
                             - fatal
                             type: string
                           serviceType:
-                            description: 'ServiceType of the gateway. Empty: the type
-                              in vald.config in the settings of the installation.'
+                            description: |-
+                              ServiceType of the gateway. Empty: the type in vald.config in the settings of the installation, or else ClusterIP.
+                              With the defaults of the Vald Operator, that is NodePort.
                             enum:
                             - ""
                             - ClusterIP
@@ -587,10 +589,9 @@ spec:
                             minimum: 1
                             type: integer
                           indexDuration:
-                            default: 1h
-                            description: IndexDuration is the time between two builds.
-                              An agent with fewer than 100 new vectors waits up to
-                              an hour. Only with manager.
+                            description: 'IndexDuration is the time between two builds.
+                              Only with manager. Default: 20s, and 1h with the defaults
+                              of the Vald Operator.'
                             type: string
                           indexSchedule:
                             default: '* * * * *'
@@ -618,14 +619,14 @@ spec:
                               uses the durations. If false, two CronJobs use the schedules.
                             type: boolean
                           saveDuration:
-                            default: 1h
-                            description: SaveDuration is the time between two saves
-                              of the indexed vectors. Only with manager and volumes.
+                            description: |-
+                              SaveDuration is the time between two saves of the indexed vectors. Only with manager and volumes.
+                              Default: 1m, and 1h with the defaults of the Vald Operator.
                             type: string
                           saveSchedule:
-                            default: 0 */3 * * *
-                            description: SaveSchedule of the CronJob that saves the
-                              indexes. Only without manager.
+                            description: |-
+                              SaveSchedule of the CronJob that saves the indexes. Only without manager.
+                              Default: every minute, and every three hours with the defaults of the Vald Operator.
                             type: string
                           saveSuspend:
                             default: false
@@ -732,7 +733,7 @@ spec:
                     properties:
                       agent:
                         description: Agent of Vald that has lost its index, if that
-                          is a cause.
+                          is a cause. Commas separate several.
                         type: string
                       at:
                         description: 'At is the second to restore, if the steps of
@@ -847,7 +848,8 @@ spec:
                 type: object
               clusters:
                 description: Clusters of all entries, active or not, in the order
-                  of the spec.
+                  of the spec. A removed cluster stays while the deletion of its Vald
+                  is held.
                 items:
                   description: ClusterStatus is one cluster and its ValdRelease.
                   properties:
@@ -865,6 +867,10 @@ spec:
                       description: Created is true if the ValdRelease exists in the
                         cluster to which it is delivered.
                       type: boolean
+                    defaults:
+                      description: Defaults is Safe for a new Vald, and Operator for
+                        one from the Vald Operator or from an earlier release.
+                      type: string
                     deployed:
                       description: 'Deployed says whether the Vald Helm Operator has
                         installed the ValdRelease. Missing: the operator has not reported
@@ -903,6 +909,31 @@ spec:
                     name:
                       description: Name of the cluster.
                       type: string
+                    network:
+                      description: Network says who can connect to the gateway.
+                      properties:
+                        audience:
+                          description: |-
+                            Audience is Namespace (only its Pods), AllowFrom (only these peers) or OtherPolicies (only what your own NetworkPolicies admit).
+                            The other values admit everyone, and say why: Everyone (allowFrom says so), Tokens, Exposed (by the type of the Service),
+                            UnknownClients (see openByDefault) or Pending (the NetworkPolicy is not written yet).
+                          type: string
+                        openByDefault:
+                          description: |-
+                            OpenByDefault is true for a Chroma from an earlier release or from ChromaDB.Operator, until it has spec.access.allowFrom.
+                            Its clients are unknown, so it is not limited to its namespace.
+                          type: boolean
+                        otherPolicies:
+                          description: OtherPolicies are the NetworkPolicies that
+                            select the server or its gateway, so that the default
+                            admits nobody there.
+                          items:
+                            type: string
+                          type: array
+                          x-kubernetes-list-type: atomic
+                      required:
+                      - audience
+                      type: object
                     providerConfig:
                       description: 'ProviderConfig that leads to the cluster. Empty:
                         the ValdRelease is beside the ValdOperatorRelease.'
@@ -1016,7 +1047,7 @@ spec:
                     properties:
                       agent:
                         description: Agent of Vald that has lost its index, if that
-                          is a cause.
+                          is a cause. Commas separate several.
                         type: string
                       at:
                         description: 'At is the second to restore, if the steps of

@@ -1,4 +1,4 @@
-# A platform team's own kind, which composes a Chroma: see docs/guides/composition.md.
+# A platform team's own kind, which composes a Chroma: see docs/guides/gitops.md.
 apiVersion: pkg.crossplane.io/v1
 kind: Function
 metadata:

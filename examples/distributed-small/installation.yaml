@@ -18,7 +18,6 @@ spec:
   gateway: {}
   distributed:
     version: "52ce844"
-    profile: Production
     postgres:
       host: postgres
       credentialsSecret: {name: chroma-postgres}

@@ -1,5 +1,5 @@
 # A Chroma that clients outside the cluster reach as https://chroma.example.com. The connection is encrypted up to the server.
-# It needs cert-manager, a controller for the Gateway API, and an Issuer: see docs/guides/route.md.
+# It needs cert-manager, a controller for the Gateway API, and an Issuer: see docs/guides/access.md.
 apiVersion: chroma.chromadotnet.org/v1alpha1
 kind: Chroma
 metadata:

@@ -1,8 +1,3 @@
-// Package feature has the contract between a decider and its features, like the gateway or the backups.
-//
-// A feature first declares a Table of its composed resources, and the questions that Crossplane must answer. Then it
-// gets an Input and the few facts that it needs about the server, and returns a Result. The decider merges the results.
-// So a feature never sees the state of a decider, and can serve more than one.
 package feature
 
 import (
@@ -55,7 +50,7 @@ type Result struct {
 	// Questions are those that only this decision needs.
 	Questions  map[string]reconcile.Requirement
 	Conditions []reconcile.Condition
-	// Unready says why clients cannot reach or use a ready server.
+	// Unready says why clients cannot reach or use a ready server, or why it is open to all.
 	Unready finding.Finding
 	// TTL is the longest time to the next reconciliation. Zero: the feature waits for nothing.
 	TTL time.Duration

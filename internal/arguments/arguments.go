@@ -86,13 +86,13 @@ type Gateway struct {
 	LimitedTokens string `help:"Folder with the tokens for one tenant or database."`
 	IssuedTokens  string `help:"Folder with the tokens that the function has issued."`
 	Certificate   string `help:"Folder with the certificate that the gateway and the server share. Without it, neither uses TLS."`
-	Distributed   bool   `help:"The server is distributed Chroma: also hold requests while its log restarts, and refuse records that it cannot index."`
+	Distributed   bool   `help:"The server is distributed Chroma: also hold requests while its log restarts."`
 }
 
-// Variables of the gateway. They are no flags, because a gateway keeps its Pods and their image if the agent is disabled.
+// Variables of the gateway and the proxy. They are no flags, because both can keep the image of an earlier agent.
 const (
-	// VariableBacklog has the value of Compactors.Backlog.
-	VariableBacklog = "COMPACTOR_BACKLOG"
+	// VariableBacklogFile names the file with the value of Compactors.Backlog.
+	VariableBacklogFile = "COMPACTOR_BACKLOG_FILE"
 	// VariableOrigins has the origins that the server allows in browsers, with spaces between them. With them, a gateway can answer a page
 	// before it has reached the server.
 	VariableOrigins = "CORS_ALLOW_ORIGINS"
@@ -157,6 +157,8 @@ const (
 	VariableVolume = "CHROMA_VOLUME"
 	// VariableMemoryLimit is the limit of the server in bytes. Without one, Kubernetes gives the memory of the Node.
 	VariableMemoryLimit = "CHROMA_MEMORY_LIMIT"
+	// VariableNodeStorage is how many bytes of the Node's own disk the kubelet gives to Pods.
+	VariableNodeStorage = "CHROMA_NODE_STORAGE"
 )
 
 // CommandHold comes before the arguments of a backup during a restore, so that a manual Job fails. It is no flag, because

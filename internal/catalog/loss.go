@@ -28,7 +28,7 @@ type Loss struct {
 	// Seen and Left are the time and the records of the first backup without them.
 	Seen time.Time
 	Left int
-	// Agent of Vald that has lost its index, or the first of several.
+	// Agent of Vald that has lost its index, or a list of several.
 	Agent string
 	State LossState
 }

@@ -166,7 +166,7 @@ func TestWarningPutsRecentLossFirst(t *testing.T) {
 	r.backUp(night{records: 200, agents: []int64{200, 0}, skipped: 7})
 	const want = "Warning: an earlier backup can have records that this one lacks. " +
 		"The backup b1. from 2026-01-02T03:00:00Z has 300 records (2.9 MiB), and the backup b2. has 200. In between, " +
-		"the agent agent-1 lost all or almost all its vectors. Retention keeps b1. until 2026-01-17T03:00:00Z. " +
+		"agent-1 lost all or almost all vectors. Retention keeps b1. until 2026-01-17T03:00:00Z. " +
 		"The backup b0. from 2026-01-01T03:00:00Z has 1,000 records (9.5 MiB), and the backup b2. has 200. " +
 		"An earlier object with the same name created b0.."
 	if diff := cmp.Diff([]string{want}, catalogOf(r.all...).Warnings(r.all[2].backup())); diff != "" {
@@ -240,5 +240,31 @@ func TestSamplesOutrankNumbersOfAgents(t *testing.T) {
 	moved := Backup{Records: 9, Agents: map[string]int64{"a": 0, "b": 9}, Samples: samples}
 	if agent, _ := lostAgent(before, moved); agent != "" {
 		t.Errorf("want no loss after updates have moved the vectors, got one of %s", agent)
+	}
+}
+
+func TestOnlyLatestBackupHasAlarm(t *testing.T) {
+	for name, tc := range map[string]struct {
+		records  []int
+		restored int
+		want     string
+	}{
+		"Shrunk":         {[]int{1000, 10}, 1, "b0."},
+		"BeforeEmptyOne": {[]int{1000, 10, 0}, 1, "b0."},
+		"Larger":         {[]int{1000, 10}, 0, ""},
+		"RefilledLater":  {[]int{1000, 10, 1000}, 1, ""},
+		"NoLoss":         {[]int{1000, 900}, 1, ""},
+	} {
+		r := nights{keepsAll: true}
+		for _, records := range tc.records {
+			r.backUp(night{records: records})
+		}
+		got := ""
+		if alarm := catalogOf(r.all...).Alarm(r.all[tc.restored].backup()); alarm != nil {
+			got = alarm.Loss.Snapshot
+		}
+		if diff := cmp.Diff(tc.want, got); diff != "" {
+			t.Errorf("%s: the larger backup: -want, +got:\n%s", name, diff)
+		}
 	}
 }

@@ -58,7 +58,7 @@ func (l Loss) text(at Backup) string {
 	}
 	switch {
 	case l.Agent != "":
-		text += fmt.Sprintf(" In between, the agent %s lost all or almost all its vectors.", l.Agent)
+		text += fmt.Sprintf(" In between, %s lost all or almost all vectors.", l.Agent)
 	case l.State == LossOpen && !isLoss(from.Records, at.Records):
 		text += fmt.Sprintf(" In between, there were only %d.", l.Left)
 	}
@@ -69,6 +69,19 @@ func (l Loss) text(at Backup) string {
 		return text
 	}
 	return fmt.Sprintf("%s Retention keeps %.8s until %s.", text, from.ID, coverage.Text(l.until()))
+}
+
+// Alarm returns the status of the latest backup if it reports a loss, and nil for any other backup. A restore of that backup does not
+// bring the records back, so the restored object must go on warning.
+func (c Catalog) Alarm(restored Backup) *v1alpha1.BackupStatus {
+	loss, text := c.LossesAt(restored).warning(restored)
+	if loss == nil || slices.ContainsFunc(c.after(restored), func(b Backup) bool { return b.isComparable() && !b.isEmpty() }) {
+		return nil
+	}
+	status := restored.status()
+	status.Loss, status.Message = loss, text
+	status.Agents, status.CoversFrom, status.CoversTo = nil, nil, nil // They describe the earlier server.
+	return &status
 }
 
 // Warnings for the restore of a backup. They do not depend on the choice, because the function turns latest into an ID.

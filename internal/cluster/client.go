@@ -42,6 +42,7 @@ type Client struct {
 	http    *http.Client
 	config  *rest.Config
 	timeout time.Duration
+	login   func(context.Context)
 	// base is the URL before the path of each Call, which also sends the header.
 	base   string
 	header http.Header
@@ -67,7 +68,7 @@ func New(config *rest.Config) (*Client, error) {
 	}
 	address, _, _ := rest.DefaultServerUrlFor(config) // The dynamic client has accepted it.
 	base := strings.TrimSuffix(address.String(), "/")
-	return &Client{dynamic: client, http: direct, config: config, timeout: wait, base: base, applier: ManifestManager}, nil
+	return &Client{dynamic: client, http: direct, config: config, timeout: wait, login: newLogin(config), base: base, applier: ManifestManager}, nil
 }
 
 // Timeout is the time limit of one request.
@@ -106,7 +107,7 @@ func (c *Client) resource(kind schema.GroupVersionKind, namespace string) dynami
 
 // Get an object.
 func (c *Client) Get(ctx context.Context, kind schema.GroupVersionKind, namespace, name string) (*unstructured.Unstructured, error) {
-	ctx, cancel := context.WithTimeout(ctx, c.timeout)
+	ctx, cancel := c.limited(ctx)
 	defer cancel()
 	object, err := c.resource(kind, namespace).Get(ctx, name, metav1.GetOptions{})
 	return object, c.explain(err, "read", kind, namespace, name)
@@ -137,7 +138,7 @@ func (c *Client) ListWhere(ctx context.Context, kind schema.GroupVersionKind, na
 
 func (c *Client) list(ctx context.Context, kind schema.GroupVersionKind, namespace string, options metav1.ListOptions) ([]*unstructured.Unstructured, error) {
 	pages := pager.New(func(ctx context.Context, options metav1.ListOptions) (runtime.Object, error) {
-		ctx, cancel := context.WithTimeout(ctx, c.timeout)
+		ctx, cancel := c.limited(ctx)
 		defer cancel()
 		return c.resource(kind, namespace).List(ctx, options)
 	})
@@ -197,14 +198,17 @@ func (c *Client) Create(ctx context.Context, object *unstructured.Unstructured, 
 
 // Delete an object, unless another one has its name by now.
 func (c *Client) Delete(ctx context.Context, object *unstructured.Unstructured, dryRun bool) error {
-	uid := object.GetUID()
+	options := metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: new(object.GetUID())}, DryRun: dryRunOf(dryRun)}
+	if object.GroupVersionKind() == Job() { // Unlike other kinds, a Job would leave what it owns.
+		options.PropagationPolicy = new(metav1.DeletePropagationBackground)
+	}
 	return c.write(ctx, "delete", object, func(ctx context.Context, resource dynamic.ResourceInterface) error {
-		return resource.Delete(ctx, object.GetName(), metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &uid}, DryRun: dryRunOf(dryRun)})
+		return resource.Delete(ctx, object.GetName(), options)
 	})
 }
 
 func (c *Client) write(ctx context.Context, verb string, object *unstructured.Unstructured, do func(context.Context, dynamic.ResourceInterface) error) error {
-	ctx, cancel := context.WithTimeout(ctx, c.timeout)
+	ctx, cancel := c.limited(ctx)
 	defer cancel()
 	kind, namespace := object.GroupVersionKind(), object.GetNamespace()
 	return c.explain(do(ctx, c.resource(kind, namespace)), verb, kind, namespace, object.GetName())
@@ -231,7 +235,7 @@ func (c *Client) explain(err error, verb string, kind schema.GroupVersionKind, n
 	}
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
-		return exit.Errorf(exit.TimedOut, "cannot %s %s: no answer within %s", verb, what, c.timeout)
+		return exit.Errorf(exit.TimedOut, "cannot %s %s: no answer within %s. To wait longer, use --request-timeout", verb, what, c.timeout)
 	case meta.IsNoMatchError(err), NoKind(err):
 		return fmt.Errorf("cannot %s %s: the API server does not serve %s: %w", verb, what, kind.GroupVersion(), err)
 	case verb == "read" && apierrors.IsNotFound(err) && (kind == Chroma() || kind == ValdOperatorRelease()):

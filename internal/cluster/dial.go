@@ -23,7 +23,7 @@ import (
 
 // Dial a port of a Pod. Unlike Forward, it opens no local port, and a connection that breaks ends no other.
 func (c *Client) Dial(ctx context.Context, pod *unstructured.Unstructured, port int) (net.Conn, error) {
-	ctx, cancel := context.WithTimeout(ctx, c.timeout)
+	ctx, cancel := c.limited(ctx)
 	defer cancel()
 	type result struct {
 		connection net.Conn

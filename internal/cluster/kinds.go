@@ -55,6 +55,9 @@ func PriorityClass() schema.GroupVersionKind {
 	return kind("scheduling.k8s.io", "v1", "PriorityClass")
 }
 
+// Job of Kubernetes.
+func Job() schema.GroupVersionKind { return kind("batch", "v1", "Job") }
+
 // CronJob of Kubernetes.
 func CronJob() schema.GroupVersionKind { return kind("batch", "v1", "CronJob") }
 

@@ -19,7 +19,7 @@ import (
 
 // Call a path with a JSON body, and decode the JSON answer into out unless it is nil.
 func (c *Client) Call(ctx context.Context, method, path string, in, out any) error {
-	ctx, cancel := context.WithTimeout(ctx, c.timeout)
+	ctx, cancel := c.limited(ctx)
 	defer cancel()
 	response, err := c.send(ctx, method, path, in)
 	if err == nil {

@@ -26,6 +26,8 @@ type Log struct {
 	Follow bool
 	// Tail is the number of lines from the end. Negative: all.
 	Tail int64
+	// Since is how old the first line may be. 0: there is no limit.
+	Since time.Duration
 }
 
 // Read a log. It can take longer than one request may, as long as data arrives.
@@ -33,6 +35,9 @@ func (c *Client) Read(ctx context.Context, log Log) (io.ReadCloser, error) {
 	query := url.Values{"container": {log.Container}, "previous": {strconv.FormatBool(log.Previous)}}
 	if log.Tail >= 0 {
 		query.Set("tailLines", strconv.FormatInt(log.Tail, 10))
+	}
+	if log.Since > 0 {
+		query.Set("sinceSeconds", strconv.FormatInt(int64((log.Since+time.Second-1)/time.Second), 10))
 	}
 	if log.Follow {
 		query.Set("follow", "true")
@@ -46,6 +51,7 @@ func (c *Client) Stream(ctx context.Context, path string) (io.ReadCloser, error)
 }
 
 func (c *Client) stream(ctx context.Context, path string, canBeSilent bool) (io.ReadCloser, error) {
+	c.login(ctx)
 	ctx, cancel := context.WithCancelCause(ctx)
 	out := &stream{ctx: ctx, cancel: cancel, timeout: c.timeout, alarm: time.AfterFunc(c.timeout, func() { cancel(errSilent) })}
 	response, err := c.send(ctx, http.MethodGet, path, nil) //nolint:bodyclose // The caller closes the stream.

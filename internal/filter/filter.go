@@ -33,6 +33,8 @@ const (
 	Metadata Place = iota
 	List
 	Document
+	// Answered is no part of a record. Its key is a filter, and a record has the value true there if the server says that it matches.
+	Answered
 )
 
 // A Field of a record. The Document has no key.
@@ -69,6 +71,8 @@ type Condition struct {
 	// equals has the canonical operands of Equal.
 	equals  map[Value]bool
 	pattern pattern
+	// numbers are the operands as the client has written them, if they are numbers.
+	numbers []string
 }
 
 // A Truth is Unknown where only Chroma can tell, as for some regular expressions.

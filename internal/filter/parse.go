@@ -41,6 +41,8 @@ type parser struct {
 	failed     bool
 	// operands and patterns count those that it has read.
 	operands, patterns int
+	// numbers are those of the current condition.
+	numbers []string
 }
 
 func (p *parser) require(holds bool) { p.failed = p.failed || !holds }
@@ -105,6 +107,7 @@ func (p *parser) ofText(operator, operand string) *Condition {
 // comparison reads the operand of an operator.
 func (p *parser) comparison(key, operator string) *Condition {
 	c := &Condition{Key: key, Negated: operator == "$ne" || operator == "$nin" || operator == "$not_contains"}
+	defer func() { c.numbers, p.numbers = p.numbers, nil }()
 	switch operator {
 	case "$contains", "$not_contains", "$regex", "$not_regex":
 		if key == "#document" {
@@ -161,6 +164,7 @@ func (p *parser) value() Value {
 		return p.read(p.decoder.PeekKind()) == "true"
 	case p.isNext('0'):
 		text := p.read('0')
+		p.numbers = append(p.numbers, text)
 		if integer, err := strconv.ParseInt(text, 10, 64); err == nil && text != "-0" {
 			return integer
 		}

@@ -3,6 +3,7 @@ package filter
 import (
 	"regexp"
 	"regexp/syntax"
+	"slices"
 	"strings"
 )
 
@@ -15,6 +16,8 @@ var (
 	sameBraces = regexp.MustCompile(`\{\d+(,\d*)?\}|\\[pP]\{\w+\}`)
 	// dependsOnUnicode finds classes and flags. For example, \w matches é only in Rust.
 	dependsOnUnicode = regexp.MustCompile(`\\[wWdDsSbBpP]|\(\?[a-zA-Z-]*i`)
+	// plainLetter finds a letter or a digit that is not part of an escape like \b.
+	plainLetter = regexp.MustCompile(`(^|[^\\])[\pL\d]`)
 )
 
 // These limits bound the time and the memory of one filter. Only Chroma evaluates a pattern beyond them.
@@ -29,7 +32,7 @@ type pattern struct {
 }
 
 func newPattern(text string) pattern {
-	if len(text) > longestPattern || otherSyntax.MatchString(sameBraces.ReplaceAllString(text, "x")) {
+	if len(text) > longestPattern || hasOtherSyntax(text) {
 		return pattern{}
 	}
 	// Rust has more flags and escapes.
@@ -38,6 +41,10 @@ func newPattern(text string) pattern {
 	}
 	compiled, _ := regexp.Compile(text) // It has just been parsed.
 	return pattern{compiled: compiled, onlyASCII: dependsOnUnicode.MatchString(text)}
+}
+
+func hasOtherSyntax(text string) bool {
+	return otherSyntax.MatchString(sameBraces.ReplaceAllString(text, "x"))
 }
 
 // expandedLength counts each repetition as often as it can occur: a{1000} is as large as a thousand letters.
@@ -58,4 +65,26 @@ func (p pattern) matches(text string) Truth {
 		return Unknown
 	}
 	return truthOf(p.compiled.MatchString(text))
+}
+
+// mayMatchNothing says whether a pattern can match without a character, like a* or ^$.
+func mayMatchNothing(text string) bool {
+	if parsed, err := syntax.Parse(text, syntax.Perl); err == nil && !hasOtherSyntax(text) {
+		return needsNoCharacter(parsed)
+	}
+	// Only Chroma can read it. Without these operators, it needs each of its letters.
+	return strings.ContainsAny(text, "*?|{") || !plainLetter.MatchString(text)
+}
+
+func needsNoCharacter(parsed *syntax.Regexp) bool {
+	switch parsed.Op { //nolint:exhaustive // The others are empty themselves, or need all their parts.
+	case syntax.OpLiteral, syntax.OpCharClass, syntax.OpAnyChar, syntax.OpAnyCharNotNL, syntax.OpNoMatch:
+		return false
+	case syntax.OpStar, syntax.OpQuest:
+		return true
+	case syntax.OpAlternate:
+		return slices.ContainsFunc(parsed.Sub, needsNoCharacter)
+	}
+	return parsed.Op == syntax.OpRepeat && parsed.Min == 0 ||
+		!slices.ContainsFunc(parsed.Sub, func(part *syntax.Regexp) bool { return !needsNoCharacter(part) })
 }

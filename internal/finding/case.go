@@ -31,6 +31,7 @@ const (
 	UnboundPVC     Case = "unbound-pvc"   // It has never had a volume.
 	ReplacingPVC   Case = "replacing-pvc" // It is the new one of restore --replace.
 	FixedPVC       Case = "fixed-pvc"     // Its StorageClass cannot expand it.
+	StuckPVC       Case = "stuck-pvc"     // Its driver does not finish an expansion.
 	SharedDisk     Case = "shared-disk"   // It is a folder on a larger disk.
 	FullDisk       Case = "full-disk"
 	FullQuota      Case = "full-quota" // A quota of the file system allows no more data.

@@ -1,5 +1,8 @@
 package finding
 
+// StillOpen is about a server whose spec asks for tokens.
+const StillOpen = "The server still accepts requests without a token."
+
 // Clients is the part of the table for spec.access.clients.
 func Clients() []Entry {
 	alsoServer := on(ClientsReady, ServerReady, UpgradeBlocked)

@@ -198,13 +198,13 @@ func Distributed() []Entry {
 			"The function cannot read the collections in Postgres or their logs in the bucket, so it cannot tell whether indexing works.",
 			do("If this lasts, see the result of each check", "kubectl chroma check <name> -n <namespace>")),
 		problem(IndexingStalled, on(Indexing), "Indexing stands still, at least for these collections: <collections>. The compactors keep trying.",
-			advise("Without a profile, unindexed records of more than 32 KB on average cause this, and reads fail too.").
+			advise("With the settings of Chroma's chart, unindexed records of more than 32 KB on average cause this, and reads fail too.").
 				then(patch("The profile Production fixes that, and restarts all components", `{"distributed":{"profile":"Production"}}`)).when(NoProfile),
 			moreMemory, moreCPULimit, moreCPURequest,
 			do("To see the backlogs", "kubectl chroma status <name> -n <namespace>"),
 			do("To find the cause", "kubectl logs -l app=compaction-service --prefix --tail=200 -n <namespace>"),
 			advise("If the log has \"Block must be non empty after split\", a record is too large. Delete that record. "+
-				"If a Pod of the log was lost, write any record to the collection.")).
+				"If it has no error, write any record to the collection.")).
 			inGeneral("Indexing stands still, at least for some collections. The compactors keep trying.").
 			because("Each query reads the whole backlog. At 100,000 records in the backlog, Chroma refuses all writes to the collection."),
 		problem(BacklogLarge, on(Indexing), "Clients write faster than the compactors index, so reads are slow and can time out. "+
@@ -228,8 +228,5 @@ func Distributed() []Entry {
 		problem(GarbageCollectionStalled, on(GarbageCollected), "Old versions stay in the bucket, although the function has restarted the garbage collector.",
 			do("To find the cause", "kubectl logs statefulset/garbage-collector -n <namespace>"),
 			do("To restart it again", "kubectl rollout restart statefulset/garbage-collector -n <namespace>")),
-		problem(DeveloperSettings, on(), "Without spec.distributed.profile, the components have the settings of Chroma's developers. "+
-			"Any Pod that reaches the sysdb can delete all collections, deleted text stays in the bucket, and the eleventh concurrent request fails.",
-			advise("Set spec.distributed.profile: Production.")),
 	}, componentSettings()...)
 }

@@ -146,8 +146,9 @@ func TestMessageForFileHasNoCommand(t *testing.T) {
 		InvalidSpec:         "To correct it, edit the file.",
 		Downgrade:           `To allow it, set the annotation chroma.chromadotnet.org/allow-downgrade in the file: use "true".`,
 		VersionNotSupported: "To keep the running version, set spec.image to b.",
-		OnlyInMemory:        "Set spec.vectorEngine.vald.agent.persistentVolume.enabled before you create a Vald.",
-		BackupFailed:        "Correct the cause.",
+		OnlyInMemory: "To keep the vectors, set spec.vectorEngine.vald.agent.persistentVolume.enabled to true, " +
+			"and do not turn volumes off in the overlay. For a running Vald, that is a held change.",
+		BackupFailed: "Correct the cause.",
 	} {
 		found := New(why, facts)
 		if diff := cmp.Diff(found.Text()+" "+want, found.MessageForFile()); diff != "" {

@@ -29,11 +29,14 @@ func (f Fix) String() string {
 // andThen joins commands that end a problem only together. The shell stops at the first one that fails.
 const andThen = "&&"
 
+// inAnyCase comes before a command that must also run after a failure.
+const inAnyCase = ";"
+
 // Line is the command for a shell.
 func (f Fix) Line() string {
 	words := make([]string, 0, len(f.Command))
 	for _, argument := range f.Command {
-		if argument != andThen {
+		if argument != andThen && argument != inAnyCase {
 			argument = Quote(argument)
 		}
 		words = append(words, argument)

@@ -192,7 +192,8 @@ func SingleNode() []Entry {
 		problem(MetadataRefused, on(UpgradeBlocked), "The API server refused the labels or annotations of <object>:", events,
 			editSpec("To correct spec.podMetadata or spec.storage.metadata")).
 			inGeneral("The API server refused the labels or annotations of an object."),
-		problem(StorageNotShrunk, on(UpgradeBlocked), "PVC <pvc> has <size> and cannot shrink to <wanted-size>.", sizeBack).inGeneral("The PVC cannot shrink."),
+		problem(StorageNotShrunk, on(UpgradeBlocked), "PVC <pvc> needs at least <size>, and cannot shrink to <wanted-size>.", sizeBack).
+			inGeneral("The PVC cannot shrink."),
 		problem(StorageNotGrown, on(UpgradeBlocked), "PVC <pvc> cannot grow to <wanted-size>: its StorageClass does not allow it.", sizeBack).
 			inGeneral("The PVC cannot grow: its StorageClass does not allow it."),
 		problem(StorageFixed, on(UpgradeBlocked), "PVC <pvc> cannot change its size to <wanted-size> before it has a volume.",

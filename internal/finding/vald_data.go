@@ -37,11 +37,20 @@ func valdChanges() []Entry {
 		editVald("To go back to the earlier settings for cluster <clusters>"),
 		allow, annotate, do("To finish an allowed change, delete the old index with its vectors", "kubectl delete pvc,pod -l app=<agents> -n <namespace>"), dispose,
 	}
+	deleteIndex := do("Only when the allowed change is deployed, delete the old index with all vectors, in its cluster",
+		"kubectl delete pvc,pod -l app=<agents> -n <namespace>")
+	const keepsEdges = " To keep the vectors, use the earlier values. For other values," + steps
+	keptEdges := held(EdgeSizesKept, "The existing index keeps its edge sizes, so this has no effect: <changes>."+keepsEdges, deleteIndex).
+		inGeneral("The existing index keeps its edge sizes, so new ones have no effect." + keepsEdges).
+		because("An agent reads the edge sizes only when it creates an index. So after you allow the change, delete the agents' PVCs and Pods.")
+	ignoredDistance := problem(DistanceIgnored, on(UpgradeBlocked, FieldsIgnored), "With this distance, Vald uses l2 instead of the inner product.",
+		editVald("For vectors of equal length, cos gives the same order. To change distanceType, or distance_type in the overlay"), annotate).
+		because("Vald v1.8 accepts this distance, but its index does not use it. Allow the change only for a version that does.")
+	keptEdges.Conditions = ignoredDistance.Conditions
 	return []Entry{
 		held(IndexSettingsChange, "The stored vectors do not fit the changed index: <changes>. They would be lost or searched wrongly. "+
 			"For another dimension, or with the delivery Objects,"+newVald+" Otherwise,"+steps,
-			do("Only when the allowed change is deployed, delete the old index with all vectors, in its cluster",
-				"kubectl delete pvc,pod -l app=<agents> -n <namespace>"),
+			deleteIndex,
 			do("Before you write or restore, check that each agent has the new index",
 				"kubectl chroma check vor/<name> -n <namespace>")).
 			inGeneral("The stored vectors do not fit the changed index. They would be lost or searched wrongly. " +
@@ -70,6 +79,10 @@ func valdChanges() []Entry {
 				"To keep the vectors, set spec.backup, and stop the writers. Then back up, allow the change, and restore. " +
 				"With the delivery Objects, revert the change, and fill a new Vald in another namespace.").
 			because("Kubernetes replaces the agents one by one, and nothing fills them again. A higher indexReplica does not help."),
+		problem(RemovalLosesVectors, on(UpgradeBlocked), "A cluster is no longer active, but its Vald has no volumes. Its deletion would lose all "+
+			"its vectors. To keep them, copy them to another Vald first.", allow, annotate, dispose),
+		keptEdges,
+		ignoredDistance,
 		problem(StatefulSetOutdated, on(), "Kubernetes refuses to change the StatefulSet of ValdRelease <vald-release>: <changes>.",
 			advise("Revert the change, or delete the StatefulSet in its cluster.").
 				then(do("That deletes all vectors that are only in memory", "kubectl delete statefulset <agents> -n <namespace>")),
@@ -95,7 +108,7 @@ func valdPods() []Entry {
 			do("To see the labels of the Nodes, and then add these with kubectl label node", "kubectl get nodes --show-labels")).
 			inGeneral("No Node has the labels that the Pod needs.").
 			because("A Node has one value for the label type. On a single Node, remove the pool agent, so that the agents run in the pool general."),
-		problem(NoSuchStorageClass, on(ServerReady), "The agents need StorageClass <class>, which does not exist.",
+		problem(NoSuchStorageClass, on(ServerReady), "The agents need <class>, which does not exist.",
 			do("Create it, or choose one of your cluster", "kubectl get storageclass").forFile("."),
 			advise("For another class, delete the ValdOperatorRelease and its pending PVCs, and apply it again.").
 				then(do("To see the PVCs", "kubectl get pvc -l app=<agents> -n <namespace>"))).
@@ -125,7 +138,8 @@ func valdVolumes() []Entry {
 			do("To protect the vectors", annotateRelease+valdv1.AnnotationDisposableData+"-").
 				forFile(", remove "+valdv1.AnnotationDisposableData+" from the file.")),
 		problem(OnlyInMemory, on(VectorsSaved), "This Vald keeps its data only in memory. An agent that restarts loses all its vectors.",
-			advise("Set spec.vectorEngine.vald.agent.persistentVolume.enabled before you create a Vald."),
+			advise("To keep the vectors, set spec.vectorEngine.vald.agent.persistentVolume.enabled to true, "+
+				"and do not turn volumes off in the overlay. For a running Vald, that is a held change."),
 			annotateVald("If you can always insert the vectors again", valdv1.AnnotationDisposableData+"=true")),
 		problem(NeverSaved, on(VectorsSaved), "The agents <step> only when they stop. A crash loses the vectors since their start.",
 			editVald("To set positive durations in spec.vectorEngine.vald.indexer, or to resume its CronJobs")).

@@ -21,8 +21,8 @@ type Query struct {
 	Since, Until time.Time
 	// Interval has whole seconds. Intervals begin at multiples of it since 1970.
 	Interval time.Duration
-	// Collection is a name. Empty: all collections.
-	Collection string
+	// Tenant and Collection are names. Empty: all of them.
+	Tenant, Collection string
 }
 
 // Encode the query for a URL.
@@ -33,8 +33,10 @@ func (q Query) Encode() string {
 			values.Set(name, at.UTC().Format(time.RFC3339))
 		}
 	}
-	if q.Collection != "" {
-		values.Set("collection", q.Collection)
+	for name, value := range map[string]string{"tenant": q.Tenant, "collection": q.Collection} {
+		if value != "" {
+			values.Set(name, value)
+		}
 	}
 	return values.Encode()
 }
@@ -45,7 +47,7 @@ func ParseQuery(encoded string) (Query, error) {
 	if err != nil {
 		return Query{}, fmt.Errorf("cannot read the query: %w", err)
 	}
-	q := Query{Interval: time.Hour, Collection: values.Get("collection")}
+	q := Query{Interval: time.Hour, Tenant: values.Get("tenant"), Collection: values.Get("collection")}
 	q.Since, err = parseTime(values, "since")
 	if err != nil {
 		return Query{}, err

@@ -14,11 +14,11 @@ import (
 const (
 	// A compaction takes up to mostCompacted entries of the log, whatever their size.
 	mostCompacted = 10_000
-	// describeAfter is how long the gateway misses the indexed keys that have come another way.
+	// describeAfter is how long the proxy misses the indexed keys that have come another way.
 	describeAfter = time.Minute
 	// nudgeAfter is how long all large writes wait. After a log was lost, only a new write can start a compaction.
 	nudgeAfter = 90 * time.Second
-	// forgetAfter is how long the gateway remembers a collection without writes.
+	// forgetAfter is how long the proxy remembers a collection without writes.
 	forgetAfter = time.Hour
 )
 
@@ -61,7 +61,7 @@ type Frontend interface {
 	Description() (Description, error)
 }
 
-// Collections remembers what one gateway or one copy has written, because harmless writes can add up.
+// Collections remembers what one proxy or one copy has written, because harmless writes can add up.
 type Collections struct {
 	// Backlog is how many bytes of large records may wait in a collection. Each read and each compaction has them all
 	// in memory, and Chroma limits only their number. Zero: no limit.
@@ -101,6 +101,13 @@ const (
 	Stored
 )
 
+// SetBacklog changes that field while writes are admitted.
+func (c *Collections) SetBacklog(bytes int) {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	c.Backlog = bytes
+}
+
 // Admit a write to a collection. Without an error, the caller must call done.
 func (c *Collections) Admit(id string, write Write, frontend Frontend) (done func(Outcome), err error) {
 	c.mutex.Lock()
@@ -113,7 +120,7 @@ func (c *Collections) Admit(id string, write Write, frontend Frontend) (done fun
 	}()
 	c.describe(one, write.keys, frontend)
 	var large entry
-	// A whole compaction of smaller records has no more text than two gateways let wait.
+	// A whole compaction of smaller records has no more text than two frontends let wait.
 	if c.Backlog > 0 && write.text > write.records*(2*c.Backlog/mostCompacted) {
 		if err := c.admitText(one, write, frontend); err != nil {
 			return nil, err

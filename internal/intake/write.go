@@ -1,4 +1,3 @@
-// Package intake decides which writes distributed Chroma can index. Chroma itself acknowledges the others too.
 package intake
 
 import (

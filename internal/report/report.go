@@ -71,6 +71,8 @@ type Volume struct {
 	DeletedIndexMemory int64 `json:"deletedIndexMemory,omitempty"`
 	// Largest collections by their memory, at most MostCollections. Nil: there are none, or the agent is older than this field.
 	Largest []Collection `json:"largest,omitempty"`
+	// Tenants that have collections, by their memory. Nil: there are none, or the agent is older than this field.
+	Tenants []Tenant `json:"tenants,omitempty"`
 	// OpenFilesLimit is how many files the server may open. 0: the agent has not seen its process.
 	OpenFilesLimit int64 `json:"openFilesLimit,omitempty"`
 	// HistorySince is the first second that a backup could restore now. Zero: the log has no history.
@@ -111,6 +113,17 @@ type Collection struct {
 	Memory int64 `json:"memory"`
 }
 
+// A Tenant with the sum of its collections.
+type Tenant struct {
+	Name        string `json:"name"`
+	Collections int64  `json:"collections"`
+	Records     int64  `json:"records"`
+	// Memory is an estimate of the bytes that its indexes need.
+	Memory int64 `json:"memory"`
+	// Disk is an estimate of the bytes of its indexes, and of its part of the database with the history.
+	Disk int64 `json:"disk"`
+}
+
 // Settings of the collections of a volume.
 type Settings struct {
 	// Outside the limits of some data format. A long list is cut.
@@ -119,7 +132,7 @@ type Settings struct {
 
 // Totals of a volume are its numbers and states, without the names of collections, and without messages, which can have them.
 func (v Volume) Totals() Volume {
-	v.OnlyTotals, v.Largest = true, nil
+	v.OnlyTotals, v.Largest, v.Tenants = true, nil, nil
 	if v.NotCompacted != "" {
 		v.NotCompacted = "A token for the whole server shows why the agent does not compact the log."
 	}
@@ -168,4 +181,17 @@ type Activity struct {
 	Added   int64 `json:"added"`
 	Changed int64 `json:"changed"`
 	Deleted int64 `json:"deleted"`
+	// Drop is set if the row is the end of the whole collection. Deleted then has its records.
+	Drop Drop `json:"drop,omitempty"`
+	// Forgotten says that the history lacks the records of that collection.
+	Forgotten bool `json:"forgotten,omitempty"`
 }
+
+// A Drop says what a client has deleted as a whole.
+type Drop string
+
+// The drops.
+const (
+	DropCollection Drop = "collection"
+	DropDatabase   Drop = "database"
+)

@@ -7,7 +7,7 @@ import (
 )
 
 // A Restore is the termination message of import --plan, as JSON. The command restore reports one too, unless it has
-// restored files: that message is a text, which status.restored stores.
+// restored files without an alarm: that message is a text, which status.restored stores.
 type Restore struct {
 	Found Found `json:"found"`
 	// Snapshot is the whole ID of the backup with FoundRecords.
@@ -20,6 +20,8 @@ type Restore struct {
 	Unwritable chroma.Unwritable `json:"unwritable,omitempty"`
 	// Agents of Vald with the numbers of their vectors. A restore into a Vald ends with them.
 	Agents map[string]int64 `json:"agents,omitempty"`
+	// Alarm is the restored backup, if it reports a loss that is still open.
+	Alarm *chroma.BackupStatus `json:"alarm,omitempty"`
 }
 
 // Found says what the agent has found before a restore.

@@ -18,6 +18,7 @@ import (
 // Faults are where tests disturb a cluster. See test/support/faults for the faults themselves.
 type Faults interface {
 	AgentFaults
+	RoomFaults
 
 	// Run a task of a controller: now, later or never.
 	Run(task Task, run func())
@@ -35,6 +36,14 @@ type Faults interface {
 	Lost(node string) bool
 	// Counted is called for each watch event that the circuit breaker of a composite resource counts.
 	Counted(composite store.Key)
+}
+
+// RoomFaults keep Pods and volumes from getting the sizes that they ask for.
+type RoomFaults interface {
+	// Crowded says why the node has no room for a Pod. Empty: it has room.
+	Crowded(pod *unstructured.Unstructured) string
+	// Unexpanded returns what the status of a PVC gets if its driver does not expand the volume. Nil: the driver expands it.
+	Unexpanded(pvc *unstructured.Unstructured, isUsed bool) map[string]any
 }
 
 // AgentFaults play the init containers of the agent.
@@ -65,6 +74,9 @@ func (noFaults) Container(string, string) ImageFault         { return ImageFault
 func (noFaults) Lost(string) bool                            { return false }
 func (noFaults) Delay(_, _ []string) time.Duration           { return 0 }
 func (noFaults) Counted(store.Key)                           {}
+func (noFaults) Crowded(*unstructured.Unstructured) string   { return "" }
+
+func (noFaults) Unexpanded(*unstructured.Unstructured, bool) map[string]any { return nil }
 
 func (noFaults) Restore(volume *Volume, told arguments.Restore) (code int32, message string) {
 	return volume.Restore(told)

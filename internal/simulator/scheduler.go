@@ -2,6 +2,7 @@ package simulator
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -82,7 +83,7 @@ func (c scheduler) unschedulable(pod *unstructured.Unstructured, node string) st
 			return "1 node has pod using PersistentVolumeClaim with the same name and ReadWriteOncePod access mode."
 		}
 	}
-	return ""
+	return c.Faults.Crowded(pod)
 }
 
 // used says that a Pod mounts the PVC that is on a node and has not ended.
@@ -123,8 +124,15 @@ func (c scheduler) bind(key store.Key) {
 			return // Its change wakes the binder again.
 		}
 	}
-	pvc.object.Object["status"] = map[string]any{
+	status := map[string]any{
 		"phase": phaseBound, "accessModes": untyped.At[any](live, "spec", "accessModes"), "capacity": map[string]any{"storage": size},
 	}
+	if capacity := untyped.At[map[string]any](live, "status", "capacity"); capacity != nil {
+		if refusal := c.Faults.Unexpanded(live, c.used(live)); refusal != nil {
+			maps.Copy(status, refusal)
+			status["capacity"] = maps.Clone(capacity)
+		}
+	}
+	pvc.object.Object["status"] = status
 	_ = pvc.updateStatus()
 }

@@ -1,5 +1,3 @@
-// Package sizing estimates what a single-node server needs when it has loaded all indexes. The server loads an index at
-// the first request to its collection, and keeps it. It also estimates the compactors of distributed Chroma.
 package sizing
 
 // These are bytes of memory. BenchmarkIndexMemory in agent/volume measures them.

@@ -43,7 +43,7 @@ func (t *task) compare(ctx context.Context, from Source, to Target) (err error) 
 	}
 	if t.targetEmpty = book.now[surplus] == 0; t.targetEmpty {
 		defer book.release()
-		if t.found.Missing = t.found.Records; counts && !t.admission.inspects() {
+		if t.found.Missing = t.found.Records; counts && t.admission.CannotHold == nil {
 			return nil
 		}
 	}
@@ -148,7 +148,7 @@ func (t *task) compareIDs(ctx context.Context, source, target Reader, ids []stri
 
 // inspectMissing also looks for lost vectors if the target has something to lose, so that the plan knows the verdict.
 func (t *task) inspectMissing(ctx context.Context, source Reader, ids []string) error {
-	if !t.admission.inspects() {
+	if t.admission.CannotHold == nil {
 		return nil
 	}
 	return t.read(ctx, source, ids, func(records []Record) (err error) {

@@ -61,9 +61,6 @@ func (t *task) receive(ids []string, found map[string]Record) (records []Record)
 			t.foundUnfit(fmt.Sprintf("The record %q does not fit: %v.", id, err))
 			continue
 		}
-		if t.admission.Survey != nil {
-			t.admission.Survey.Add(record)
-		}
 		records = append(records, record)
 	}
 	return records

@@ -1,5 +1,3 @@
-// Package transfer copies records from one system to another: it compares both, writes what differs, reads the
-// result back, and compares searches. A system is a Chroma, a Vald or a backup.
 package transfer
 
 import "context"
@@ -84,8 +82,6 @@ type Admission struct {
 	Warnings []string
 	// TooSmall says why the target may fail with this many records. Empty: there is no sign of that. It can be nil.
 	TooSmall func(records int) string
-	// Survey finds more warnings in the records. If it is not nil, all records are read before the first write.
-	Survey Survey
 	// CannotHold says what the target cannot hold of a record, like "a sparse vector". If it is not nil, all records are
 	// read before the first write.
 	CannotHold func(Record) string
@@ -95,8 +91,6 @@ type Admission struct {
 	// within the tolerance of both indexes. Nil: the user has chosen another distance.
 	SameDistance func(query, vector []float32, inSource, inTarget float64) bool
 }
-
-func (a Admission) inspects() bool { return a.CannotHold != nil || a.Survey != nil }
 
 // A Survey sees each record of one collection at least once, from one goroutine at a time.
 type Survey interface {

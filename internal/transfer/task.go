@@ -34,7 +34,7 @@ type task struct {
 	progress                         meter
 	failuresInRow                    atomic.Int64
 
-	// mutex guards the fields below, source.Suspect, and the Survey of the admission.
+	// mutex guards the fields below, and source.Suspect.
 	mutex sync.Mutex
 	// found has the parts of the report that the ledger lacks.
 	found CollectionReport
@@ -85,9 +85,6 @@ func (t *task) report() CollectionReport {
 	if t.lengthOnly > 0 {
 		report.Warnings = append(report.Warnings, fmt.Sprintf("Vectors that differ only in length: %d. "+
 			"Unless a client has changed them, the index of one side is damaged.", t.lengthOnly))
-	}
-	if t.admission.Survey != nil {
-		report.Warnings = append(report.Warnings, t.admission.Survey.Warnings()...)
 	}
 	return report
 }

@@ -151,11 +151,13 @@ func (c *Client) Layout(ctx context.Context) (Layout, error) {
 }
 
 // IndexProperty describes the loaded index of each agent.
-func (c *Client) IndexProperty(ctx context.Context) (map[string]Property, error) {
+func (c *Client) IndexProperty(ctx context.Context) (map[string]Description, error) {
 	found, err := c.api.IndexProperty(ctx, &payload.Empty{})
-	properties := map[string]Property{}
+	properties := map[string]Description{}
 	for agent, property := range found.GetDetails() {
-		properties[agent] = propertyOf(property)
+		properties[agent] = Description{
+			Property: propertyOf(property), CreationEdges: int64(property.GetEdgeSizeForCreation()), SearchEdges: int64(property.GetEdgeSizeForSearch()),
+		}
 	}
 	return properties, err
 }

@@ -74,6 +74,13 @@ type Property struct {
 	ObjectType   string
 }
 
+// A Description also has the settings that only searches depend on. Agents with other ones can still share their vectors.
+type Description struct {
+	Property
+
+	CreationEdges, SearchEdges int64
+}
+
 // HasDistance says whether the index can have a distance. Vald v1.8.0 numbers the distances differently from NGT, and so reports
 // wrong names. The true name counts too, for a version that corrects this.
 func (p Property) HasDistance(name string) bool {

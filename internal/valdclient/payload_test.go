@@ -59,7 +59,7 @@ func TestDecode(t *testing.T) {
 		"Search": {"12080a01621535f94a3e", func(c *Client) (any, error) { return c.Search(ctx, nil, 1) }, []Neighbor{{"b", 0.19821627}}},
 		"Property": {
 			"0a1d0a02766d1217080310201a0948616c66466c6f61742206436f73696e65",
-			func(c *Client) (any, error) { return c.IndexProperty(ctx) }, map[string]Property{"vm": {3, "cosine", "float16"}},
+			func(c *Client) (any, error) { return c.IndexProperty(ctx) }, map[string]Description{"vm": {Property: Property{3, "cosine", "float16"}}},
 		},
 		"Layout":       {"0a0a0a02766d12040802100110021803", layout, Layout{Answering: []string{"vm"}, Known: 3, Replicas: 2, Copies: 3}},
 		"CutLayout":    {"0a020a05", layout, nil},

@@ -1,6 +1,3 @@
-// Package cluster has the manifests of an installation: permissions, the admission policies that protect PVCs and composed objects,
-// the runtime settings of the function, and the packages. `kubectl chroma install` prints them, and the Helm chart is generated from
-// them.
 package cluster
 
 import (

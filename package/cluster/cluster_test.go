@@ -187,6 +187,7 @@ func checkCrossplaneRole(t *testing.T, want permissions) {
 	// What the Vald operator's part composes and asks for.
 	want.compose(valdv1.GroupVersion().WithKind(valdv1.KindValdRelease))
 	want.require(corev1.SchemeGroupVersion.WithKind("Node"))
+	want.require(rbacv1.SchemeGroupVersion.WithKind("ClusterRole"))
 
 	role := &rbacv1.ClusterRole{}
 	convert(t, manifests(t)["ClusterRole function-chroma:crossplane"], role)

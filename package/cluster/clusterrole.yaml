@@ -81,6 +81,10 @@ rules:
   resources:
   - priorityclasses
   verbs: [get, list, watch]
+- apiGroups: [rbac.authorization.k8s.io]
+  resources:
+  - clusterroles
+  verbs: [get, list, watch]
 # The permissions in the Roles of a distributed Chroma. Crossplane can grant only permissions that it has.
 - apiGroups: [coordination.k8s.io]
   resources:
@@ -90,3 +94,18 @@ rules:
   resources:
   - memberlists
   verbs: [get, list, watch, create, update, patch, delete]
+---
+# The discoverer of each Vald gets this role instead of the one in Vald's chart, which can create Jobs in each namespace.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: function-chroma:vald-discoverer
+  labels:
+    app.kubernetes.io/name: function-chroma
+rules:
+- apiGroups: [""]
+  resources: [nodes, pods]
+  verbs: [get, list, watch]
+- apiGroups: [metrics.k8s.io]
+  resources: [nodes, pods]
+  verbs: [get, list]

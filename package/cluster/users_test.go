@@ -9,6 +9,8 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
+	"github.com/function-chroma/function-chroma/function/decider/vald/values"
+	"github.com/function-chroma/function-chroma/function/shared/reconcile"
 	"github.com/function-chroma/function-chroma/test/support/permission"
 )
 
@@ -52,6 +54,13 @@ func TestRolesAggregateOnlyOnRequest(t *testing.T) {
 				t.Errorf("-want, +got:\n%s", diff)
 			}
 		})
+	}
+}
+
+func TestOtherClustersGetTheSameDiscovererRole(t *testing.T) {
+	delivered := reconcile.Convert[rbacv1.ClusterRole](values.NarrowRole())
+	if diff := cmp.Diff(rolesOf(t, Parameters{})[delivered.Name].Rules, delivered.Rules); diff != "" {
+		t.Errorf("-installed, +delivered:\n%s", diff)
 	}
 }
 

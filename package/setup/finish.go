@@ -1,4 +1,3 @@
-// Package setup has the steps of an installation that manifests cannot express. The plugin and the hooks of the Helm chart run them.
 package setup
 
 import (

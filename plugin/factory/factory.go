@@ -21,9 +21,11 @@ type Factory struct {
 	Streams    genericiooptions.IOStreams
 	Connection Connection
 	// Color is the value of --color.
-	Color  *string
-	Getenv func(string) string
-	Now    func() time.Time
+	Color *string
+	// NoHeaders is the value of --no-headers.
+	NoHeaders *bool
+	Getenv    func(string) string
+	Now       func() time.Time
 }
 
 // A Connection to the API server, from the kubeconfig and the flags.
@@ -65,6 +67,19 @@ func (f Factory) InContext(name string) Factory {
 // Palette for standard output.
 func (f Factory) Palette() terminal.Palette {
 	return terminal.NewPalette(*f.Color, f.Streams.Out, f.Getenv)
+}
+
+// AddNoHeadersFlag to a command that prints a Table.
+func (f Factory) AddNoHeadersFlag(flags *pflag.FlagSet) {
+	flags.BoolVar(f.NoHeaders, "no-headers", false, "print the table without its header")
+}
+
+// Table prints rows to standard output. The first one is the header.
+func (f Factory) Table(rows [][]terminal.Cell) error {
+	if *f.NoHeaders {
+		rows = rows[1:]
+	}
+	return terminal.Table(f.Streams.Out, rows)
 }
 
 // Namespace of --namespace, else of the kubeconfig's context.

@@ -3,6 +3,7 @@ package factory
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -37,6 +38,31 @@ func explainValue(err error) error {
 		return err
 	}
 	return fmt.Errorf("--%s is %q: write %s", flag.Name, invalid.GetValue(), form)
+}
+
+var exclusiveFlags = regexp.MustCompile(`none of the others can be; \[(.*)\] were all set`)
+
+// explainGroup replaces Cobra's error about flags that exclude each other. The error can be nil.
+func explainGroup(err error) error {
+	found := exclusiveFlags.FindStringSubmatch(fmt.Sprint(err))
+	if found == nil {
+		return err
+	}
+	return fmt.Errorf("--%s cannot be used together", strings.ReplaceAll(found[1], " ", " and --"))
+}
+
+// withDryRunValue lets a bare --dry-run mean client, as in kubectl. With pflag's own way, --dry-run server would no longer work.
+func withDryRunValue(root *cobra.Command, args []string) []string {
+	const name = "dry-run"
+	at := slices.Index(args, "--"+name)
+	if at < 0 || at+1 < len(args) && slices.Contains([]string{"none", "client", "server"}, args[at+1]) {
+		return args
+	}
+	command, _, err := root.Find(slices.Delete(slices.Clone(args), at, at+1))
+	if err != nil || command.Flags().Lookup(name) == nil || command.Flags().Lookup(name).NoOptDefVal != "" {
+		return args
+	}
+	return slices.Replace(slices.Clone(args), at, at+1, "--"+name+"=client")
 }
 
 // unknownCommand names what the user probably means. A word that a command claims wins over a similar spelling: list is no typo of lint.

@@ -17,7 +17,7 @@ import (
 
 // Execute the command that the arguments name, and print its error.
 func Execute(ctx context.Context, root *cobra.Command, args []string) exit.Code {
-	root.SetArgs(args)
+	root.SetArgs(withDryRunValue(root, args))
 	err := root.ExecuteContext(ctx)
 	code := exit.CodeOf(err)
 	if err == nil || err.Error() == "" {
@@ -58,7 +58,7 @@ The plugin uses the code of the composition function, so both decide the same if
 		SuggestionsMinimumDistance: 2,
 		// Cobra checks these flags too, but without the exit code.
 		PersistentPreRunE: func(c *cobra.Command, _ []string) error {
-			return exit.With(exit.Usage, errors.Join(c.ValidateRequiredFlags(), c.ValidateFlagGroups()))
+			return exit.With(exit.Usage, errors.Join(c.ValidateRequiredFlags(), explainGroup(c.ValidateFlagGroups())))
 		},
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
@@ -76,5 +76,5 @@ The plugin uses the code of the composition function, so both decide the same if
 	OneOf(flags, &color, "color", "", "color the output: `auto|always|never`; auto means on a terminal, unless NO_COLOR is set",
 		terminal.Auto, terminal.Always, terminal.Never)
 
-	return root, Factory{Streams: streams, Connection: connection, Color: &color, Getenv: getenv, Now: now}
+	return root, Factory{Streams: streams, Connection: connection, Color: &color, NoHeaders: new(bool), Getenv: getenv, Now: now}
 }

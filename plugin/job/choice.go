@@ -31,6 +31,12 @@ func (c *Choice) AddFlags(to *pflag.FlagSet, verb string) (names []string) {
 	return names
 }
 
+// IsSet says whether the user has chosen or renamed anything.
+func (c *Choice) IsSet() (is bool) {
+	c.flags.VisitAll(func(flag *pflag.Flag) { is = is || flag.Changed })
+	return is
+}
+
 // Validate returns an error of usage for flags that do not fit together.
 func (c *Choice) Validate() error {
 	if err := RefuseEmpty(c.flags); err != nil {

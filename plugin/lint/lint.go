@@ -1,4 +1,3 @@
-// Package lint finds the problems of files. The list in checks.go has all checks.
 package lint
 
 import (

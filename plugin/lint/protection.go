@@ -59,14 +59,14 @@ func keptForever(of subject) []manifest.Problem {
 	}}
 }
 
-// fragileComponents warns of a distributed Chroma without a profile, and of each setting that ties one to a single Node.
+// fragileComponents warns of each setting that ties a distributed Chroma to a single Node.
 func fragileComponents(of subject) (problems []manifest.Problem) {
 	var typed chroma.Chroma
 	if !isDistributed(of.Object) || reconcile.Decode(of.Unstructured, &typed) != nil {
 		return nil
 	}
-	if untyped.Text(of.Unstructured, "spec", "distributed", "profile") == "" {
-		return warn(finding.Finding{Reason: finding.DeveloperSettings, Detail: "Set spec.distributed.profile: Production."})
+	if untyped.Text(of.Unstructured, "spec", "distributed", "profile") == string(chroma.ProfileChart) {
+		return nil
 	}
 	for _, risk := range nodeloss.Findings(typed.Spec) {
 		problems = append(problems, warn(risk)...)

@@ -81,3 +81,8 @@ func Token(ctx context.Context, client *cluster.Client, pod *unstructured.Unstru
 	}
 	return "", "", fmt.Errorf("cannot find a token in Secret %s", secrets.Administrators())
 }
+
+// IsStillOpen says whether the spec asks for tokens, but the Pod serves without them.
+func (v *View) IsStillOpen() bool {
+	return v.Chroma != nil && v.Chroma.Spec.Access.RequiresTokens() && IsServing(v.Pod) && !AccessOf(v.Pod).RequiresTokens()
+}

@@ -22,8 +22,11 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/job/network"
 )
 
-// Network says who can connect to a Chroma. It is nil until the function has decided that.
+// Network says who can connect to a Chroma, or to the Vald in this cluster. It is nil until the function has decided that.
 func (v *View) Network() *v1.Network {
+	if v.Chroma == nil {
+		return v.valdNetwork()
+	}
 	if v.Chroma.Status.Network == nil {
 		return nil
 	}
@@ -35,8 +38,33 @@ func (v *View) Network() *v1.Network {
 	if status.Audience == chroma.AudienceUnknownClients {
 		out.ManifestLine = "allowFrom: " + chroma.AllowFromEveryone
 	}
-	if v.Distributed() && Text(v.Object, "spec", "distributed", "profile") == "" {
-		out.Message += "; without spec.distributed.profile, everyone can connect to the components behind the frontends"
+	if v.Distributed() && status.Audience == chroma.AudienceExposed {
+		out.Message = "everyone can connect, also to the components, because spec.distributed.profile is Chart"
+	}
+	return out
+}
+
+// networkStatus is that of a Chroma, or of the Vald in this cluster. It can be nil.
+func (v *View) networkStatus() *chroma.NetworkStatus {
+	if v.Chroma != nil {
+		return v.Chroma.Status.Network
+	}
+	for _, one := range ValdStatus(v.Object.Object["status"]).Clusters {
+		if one.Active && one.ProviderConfig == "" {
+			return one.Network
+		}
+	}
+	return nil
+}
+
+func (v *View) valdNetwork() *v1.Network {
+	status := v.networkStatus()
+	if status == nil {
+		return nil
+	}
+	out := &v1.Network{Audience: string(status.Audience), Message: whoConnects(*status, v.Namespace()), OtherPolicies: status.OtherPolicies}
+	if status.Audience == chroma.AudienceExposed {
+		out.Message = "everyone can connect, because an ingress or the type of its Service exposes the gateway"
 	}
 	return out
 }
@@ -123,7 +151,7 @@ func kindPolicy() schema.GroupVersionKind {
 // no permission to list them. A policy that the user cannot read is taken to select all Pods.
 func (v *View) otherPolicies(ctx context.Context, client *cluster.Client) ([]*unstructured.Unstructured, error) {
 	var policies []*unstructured.Unstructured
-	for _, name := range ptr.Deref(v.Chroma.Status.Network, chroma.NetworkStatus{}).OtherPolicies {
+	for _, name := range ptr.Deref(v.networkStatus(), chroma.NetworkStatus{}).OtherPolicies {
 		found, err := v.ask(ctx, client, kindPolicy(), v.Namespace(), name, "")
 		if apierrors.IsForbidden(err) {
 			found, err = []*unstructured.Unstructured{untyped.New(kindPolicy(), v.Namespace(), name, nil)}, nil

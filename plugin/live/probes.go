@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/decider/singlenode/objects"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 )
@@ -41,8 +42,9 @@ func (v *View) markRoutineEvents() {
 			life.ready = ready[event.InvolvedObject.UID]
 			routine[describeEvent(event)] = life.explains(event)
 		}
-		// That container ends to deliver each report, and the kubelet takes that for a crash.
-		if event.Reason == "BackOff" && event.InvolvedObject.FieldPath == "spec.containers{"+objects.Report+"}" {
+		// These containers end to deliver each report, and the kubelet takes that for a crash.
+		container := strings.TrimSuffix(strings.TrimPrefix(event.InvolvedObject.FieldPath, "spec.containers{"), "}")
+		if event.Reason == "BackOff" && (container == objects.Report || container == chroma.ContainerAnnounce) {
 			routine[describeEvent(event)] = true
 		}
 	}

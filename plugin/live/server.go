@@ -57,6 +57,9 @@ func (v *View) ServerService() string {
 	return service
 }
 
+// TestCollectionPrefix begins the name of the collection that the command check creates and deletes.
+const TestCollectionPrefix = "kubectl-chroma-check-"
+
 // A Collection of a server.
 type Collection struct {
 	ID            string `json:"id"`

@@ -11,7 +11,7 @@ import (
 	yaml "go.yaml.in/yaml/v3"
 )
 
-// Limits of one file. docs/development/lint.md states them.
+// Limits of one file. The comment of package lint states them.
 const (
 	maxBytes  = 32 << 20
 	maxValues = 2_000_000

@@ -59,7 +59,7 @@ func (s *Cluster) predict(ctx context.Context, function *runner.Function, object
 func (s *Cluster) predictBySimulation(object manifest.Object) (Prediction, error) {
 	run, err := s.prepare([]manifest.Object{object}, Details{})
 	if err == nil {
-		err = run.Run()
+		err = runWithProviderConfigs(run)
 	}
 	if err != nil {
 		return Prediction{}, fmt.Errorf("cannot simulate the object: %s", manifest.WithoutValues(err))

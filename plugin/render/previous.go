@@ -185,7 +185,7 @@ func (c ValdChange) Simulate(withPermissions bool) (Effect, error) {
 	return effect, nil
 }
 
-// runWithProviderConfigs assumes that each cluster can be reached. Otherwise the function would wait, and judge no change.
+// runWithProviderConfigs assumes that the cluster of each Vald can be reached. Otherwise the function would wait, and build no ValdRelease.
 func runWithProviderConfigs(run *preview.Simulation) error {
 	if err := run.Run(); err != nil {
 		return err
@@ -193,7 +193,7 @@ func runWithProviderConfigs(run *preview.Simulation) error {
 	var missing []*unstructured.Unstructured
 	for _, object := range run.Objects() {
 		reference := untyped.At[map[string]any](object, "spec", "providerConfigRef")
-		if reference == nil {
+		if reference == nil || object.GetLabels()[valdv1.LabelManagedResource] == "" {
 			continue
 		}
 		config := preview.ProviderConfig(object.GetNamespace(), *reconcile.Convert[settings.ProviderConfig](reference))

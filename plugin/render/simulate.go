@@ -120,7 +120,7 @@ func (s *Cluster) simulate(group []manifest.Object, details Details) (*outcome, 
 		return nil, err
 	}
 	start := run.Now()
-	if err := run.Run(); err != nil {
+	if err := runWithProviderConfigs(run); err != nil {
 		return nil, err
 	}
 	result := outcomeOf(run, group, start)

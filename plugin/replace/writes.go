@@ -31,6 +31,7 @@ const (
 	NoBackups
 	NoServer
 	Damaged
+	Outdated
 	HeldByRestore
 )
 
@@ -44,6 +45,8 @@ func LastWritesOf(v *live.View) LastWrites {
 		return SavedAlready
 	case v.Chroma.Spec.Hibernate, !Serves(v):
 		return NoServer
+	case live.ConditionOf(v.Reported(), string(finding.DataIntact)).Reason == string(finding.VolumeOutdated):
+		return Outdated
 	case isDamaged(v):
 		return Damaged
 	case steps.Reason == string(finding.ContinuousCurrent) && !lacksLastStep(v):
@@ -69,7 +72,7 @@ func lacksLastStep(v *live.View) bool {
 // isDamaged ignores the indexes, which no backup needs.
 func isDamaged(v *live.View) bool {
 	reason := finding.Reason(live.ConditionOf(v.Reported(), string(finding.DataIntact)).Reason)
-	return reason == finding.DatabaseDamaged || reason == finding.DataMissing || reason == finding.VolumeOutdated
+	return reason == finding.DatabaseDamaged || reason == finding.DataMissing
 }
 
 // CanBackUp says whether the server would answer a backup.
@@ -85,6 +88,7 @@ func (w LastWrites) String() string {
 		NoBackups:     "The Chroma has no spec.backup" + unsaved,
 		NoServer:      "The server is not ready" + unsaved,
 		Damaged:       "The server has damaged data" + unsaved,
+		Outdated:      "The volume has gone back in time" + unsaved,
 		HeldByRestore: "The Chroma has an unfinished restore" + unsaved,
 	}[w]
 }

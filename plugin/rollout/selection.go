@@ -1,4 +1,3 @@
-// Package rollout has what the commands share that replace many servers: it selects Chromas, and checks a new server.
 package rollout
 
 import (

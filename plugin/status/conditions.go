@@ -13,8 +13,8 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/terminal"
 )
 
-// eventsShown without --verbose.
-const eventsShown = 8
+// eventsShown without --verbose, and with it.
+const eventsShown, verboseEventsShown = 8, 15
 
 // latest condition of a type: what the function decides now, or what the cluster has.
 func latest(s v1.Status, kind string) v1.Condition {
@@ -129,10 +129,12 @@ func readySince(s v1.Status) string {
 
 // events that say more than the conditions, or all of them when verbose.
 func (p printer) events(s v1.Status) {
-	shown := s.Events
-	if !p.isVerbose() {
+	shown := slices.DeleteFunc(slices.Clone(s.Events), func(event v1.Event) bool { return event.Routine && event.Reason == "BackOff" })
+	if p.isVerbose() {
+		shown = shown[max(0, len(shown)-verboseEventsShown):]
+	} else {
 		since, began := readySince(s), live.Find(s.Conditions, string(finding.ServerReady)).Since
-		shown = slices.DeleteFunc(slices.Clone(shown), func(event v1.Event) bool {
+		shown = slices.DeleteFunc(shown, func(event v1.Event) bool {
 			isOver := since != "" && event.Last <= since || event.Routine && (s.Healthy || event.Last < began)
 			return !event.Warning || isOver ||
 				slices.ContainsFunc(s.Conditions, func(c v1.Condition) bool { return c.Reason == event.Reason })
@@ -141,6 +143,9 @@ func (p printer) events(s v1.Status) {
 	}
 	if len(shown) > 0 {
 		p.section("Events")
+	}
+	if p.isVerbose() && len(shown) == verboseEventsShown && len(s.Events) > len(shown) {
+		p.text("  ", fmt.Sprintf("These are the last %d of %d. --output json has all.", len(shown), len(s.Events)))
 	}
 	for _, event := range shown {
 		kind := map[bool]string{true: corev1.EventTypeWarning, false: corev1.EventTypeNormal}[event.Warning]

@@ -35,12 +35,18 @@ func (s situation) condition(kind finding.ConditionType) v1.Condition {
 	return live.Find(s.conditions, string(kind))
 }
 
-// failsOnDamage says whether a damaged database explains why the server does not answer.
-func (s situation) failsOnDamage() bool {
+// causeOfCrash returns the condition that explains why the server does not answer, if one does: a damaged database, or a full volume.
+func (s situation) causeOfCrash() v1.Condition {
 	failures := []finding.Reason{
 		finding.CrashLoopBackOff, finding.SegmentationFault, finding.Completed, finding.PodNotReady,
 	}
-	return s.has(finding.DataIntact, finding.DatabaseDamaged) && slices.Contains(failures, finding.Reason(s.condition(finding.ServerReady).Reason))
+	switch {
+	case !slices.Contains(failures, finding.Reason(s.condition(finding.ServerReady).Reason)):
+		return v1.Condition{}
+	case s.has(finding.DataIntact, finding.DatabaseDamaged):
+		return s.failed(finding.DataIntact)
+	}
+	return conditionIf(s.has(finding.CapacityAvailable, finding.VolumeFull), s.failed(finding.CapacityAvailable))
 }
 
 // isCutOff by the conditions of one reconciliation.
@@ -99,7 +105,7 @@ func (s situation) outranking(kind finding.ConditionType) []v1.Condition {
 		delaysVald := !s.has(finding.DataRestored, finding.RestoreWaiting) && s.condition(kind).Type != ""
 		return []v1.Condition{conditionIf(blocks || delaysVald, s.failed(finding.DataRestored))}
 	case finding.ServerReady:
-		return []v1.Condition{conditionIf(s.failsOnDamage(), s.failed(finding.DataIntact))}
+		return []v1.Condition{s.causeOfCrash()}
 	case finding.DataRestored:
 		return []v1.Condition{
 			conditionIf(s.cutOff && gateway.Status != statusTrue, gateway),

@@ -60,9 +60,14 @@ func Of(v *live.View) Model {
 	} else {
 		out.Clusters = clustersOf(v)
 	}
+	out.Network = v.Network()
 	out.Resources, out.Backups, out.Restore = resourcesOf(v), backupsOf(v), restoreOf(v.Restore())
 	model := Model{Status: out}
 	judge(v, &model, conditions)
+	if v.IsStillOpen() {
+		model.Healthy = false
+		model.tell(finding.StillOpen)
+	}
 	addOtherProblems(v, &model, conditions)
 	return model
 }
@@ -128,7 +133,6 @@ func machineryTrouble(m live.Machinery) finding.Reason {
 func chromaPart(v *live.View, out *v1.Status) {
 	of := v.Chroma
 	out.Mode, out.Endpoint = cmp.Or(string(of.Spec.Mode), string(chroma.ModeSingleNode)), of.Status.Endpoint
-	out.Network = v.Network()
 	for _, retry := range of.Status.Retries {
 		out.Retries = append(out.Retries, v1.Retry{Role: retry.Role, Attempts: retry.Attempts, Last: live.Timestamp(retry.Last.Time), Message: retry.Message})
 	}
@@ -137,9 +141,6 @@ func chromaPart(v *live.View, out *v1.Status) {
 		if of.Spec.Distributed != nil {
 			version := versionOf(of)
 			out.Image.Wanted, out.Components = version.Commit, componentsOf(of, version)
-			if of.Spec.Distributed.Profile == "" {
-				out.Notes = append(out.Notes, finding.New(finding.DeveloperSettings, nil).Message())
-			}
 		}
 		out.Gateway = v.Gateway()
 		if v.Pod != nil {

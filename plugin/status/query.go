@@ -1,4 +1,3 @@
-// Package status says what is running, what is wrong, and how to fix it. Commands also use it to wait for a change.
 package status
 
 import (

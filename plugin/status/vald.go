@@ -46,7 +46,11 @@ func withVald(ctx context.Context, client *cluster.Client, v *live.View, out Mod
 		out.Vald.Agents = append(out.Vald.Agents, agentOf(agent))
 	}
 	lost := v.LostIndex(ctx, client, local, agents)
-	for _, found := range []finding.Finding{valdprobe.OtherIndex(agents, local.Values.Index()), metrics, lost} {
+	unused := valdprobe.UnusedSettings(agents, local.Values)
+	if live.ConditionOf(v.Object, string(finding.FieldsIgnored)).Reason == string(unused.Reason) {
+		unused = finding.Finding{} // The function knows it too.
+	}
+	for _, found := range []finding.Finding{valdprobe.OtherIndex(agents, local.Values.Index()), unused, metrics, lost} {
 		if found.Reason == finding.AgentLostIndex {
 			addLostIndex(&out, found)
 		} else if !found.None() {

@@ -7,8 +7,6 @@ import (
 	"strconv"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/api/resource"
-
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/internal/sizing"
@@ -43,6 +41,9 @@ func volumeOf(volume *report.Volume, status *chroma.VolumeStatus, memoryLimit in
 	for _, collection := range volume.Largest {
 		out.Largest = append(out.Largest, v1.CollectionSize(collection))
 	}
+	for _, tenant := range volume.Tenants {
+		out.Tenants = append(out.Tenants, v1.TenantSize(tenant))
+	}
 	if estimate := volume.Compact; estimate != nil {
 		out.Compact = &v1.CompactEstimate{Frees: estimate.Frees, Needs: estimate.Needs, Folders: estimate.Folders}
 	}
@@ -63,8 +64,20 @@ func (p printer) volume(volume *v1.Volume, pvc *v1.PVC) {
 	if volume != nil {
 		p.section("Volume")
 		p.volumeLines(volume, pvc)
+		p.tenants(volume.Tenants)
 		p.largest(*volume)
 	}
+}
+
+func (p printer) tenants(all []v1.TenantSize) {
+	if len(all) == 0 {
+		return
+	}
+	rows := [][]terminal.Cell{terminal.Plain("TENANT", "COLLECTIONS", "RECORDS", "MEMORY", "DISK")}
+	for _, t := range all {
+		rows = append(rows, terminal.Plain(printable(t.Name), words.Number(t.Collections), words.Number(t.Records), words.Size(t.Memory), words.Size(t.Disk)))
+	}
+	p.table("Tenants, with estimated sizes", rows)
 }
 
 func (p printer) largest(volume v1.Volume) {
@@ -148,13 +161,8 @@ func (p printer) space(volume v1.Volume, pvc *v1.PVC) {
 	}
 }
 
-// sharesDisk says whether the file system is much larger than the volume, as with a folder of the Node.
 func sharesDisk(volume v1.Volume, pvc *v1.PVC) bool {
-	if pvc == nil {
-		return false
-	}
-	capacity, err := resource.ParseQuantity(pvc.Capacity)
-	return err == nil && volume.Size/2 > capacity.Value()
+	return pvc != nil && live.SharesDisk(volume.Size, pvc.Requested, pvc.Capacity)
 }
 
 // history in the log.

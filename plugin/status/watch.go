@@ -108,6 +108,9 @@ func stopped(v *live.View, s v1.Status) bool {
 func settled(v *live.View, s v1.Status) bool {
 	change := finding.Reason(latest(s, string(finding.UpgradeBlocked)).Reason) // The old server is ready while it waits for its replacement.
 	unfinished := []string{string(chroma.PhaseCreating), string(chroma.PhaseUpdating), string(vald.PhaseWaitingClusterCreate), string(vald.PhaseWaitingCreateVrs)}
+	if v.IsStillOpen() && !Behind(v) && finding.Lookup(change).Level == finding.Problem && change != "" {
+		return true // Only a user can go on.
+	}
 	if !s.Healthy || Behind(v) || finding.Lookup(change).Level == finding.Waiting || slices.Contains(unfinished, s.Phase) {
 		return false
 	}

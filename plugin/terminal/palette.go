@@ -4,6 +4,7 @@ package terminal
 import (
 	"io"
 	"os"
+	"regexp"
 
 	"github.com/fatih/color"
 	"golang.org/x/term"
@@ -37,6 +38,16 @@ func Width(to io.Writer) int {
 	}
 	width, _, _ := term.GetSize(int(to.(*os.File).Fd())) //nolint:forcetypeassert // Every terminal is a file.
 	return width
+}
+
+var colorCode = regexp.MustCompile("\x1b\\[[0-9;]*m")
+
+// Foreign returns the text of another program, which keeps its colors only if the palette has colors.
+func (p Palette) Foreign(text string) string {
+	if p.on {
+		return text
+	}
+	return colorCode.ReplaceAllString(text, "")
 }
 
 // Good is for a good state.

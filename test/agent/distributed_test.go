@@ -9,7 +9,6 @@ import (
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
-	"os"
 	"strings"
 	"testing"
 	"time"
@@ -25,7 +24,7 @@ import (
 	"github.com/function-chroma/function-chroma/test/support/stores"
 )
 
-// A frontend of distributed Chroma behind our gateway. Each test uses tenants of its own.
+// A frontend of distributed Chroma behind our proxy. Each test uses tenants of its own.
 type frontend struct {
 	url    string
 	client *client.Client
@@ -35,21 +34,18 @@ type frontend struct {
 
 func TestTransferWithDistributedServers(t *testing.T) {
 	skip.Below(t, level.All)
-	address := os.Getenv("CHROMA_DISTRIBUTED_URL")
-	if address == "" {
-		skip.CannotRunf(t, "Set CHROMA_DISTRIBUTED_URL to the frontend of a distributed Chroma without tokens")
-	}
-	f := behindGateway(t, address, true)
+	f := behindProxy(t, realFrontend(t), true)
 	t.Run("Contract", func(t *testing.T) {
 		path := transfer.Path{Tenant: rand.Text(), Database: "shop", Name: "docs"}
 		stores.Contract(t, stores.Backend{Target: f.api(""), Collection: transfer.Collection{Path: path, Dimension: 3}})
 	})
 	t.Run("GrownRecord", f.grownRecordRestores)
-	t.Run("Filters", f.filtersAreNamed)
+	t.Run("Filters", f.filtersAgreeWithSingleNode)
+	t.Run("UnusualCollections", f.filtersInUnusualCollections)
 }
 
 // A single node merges the parts of a record as the real servers do.
-func TestTransferThroughDistributedGateway(t *testing.T) {
+func TestTransferThroughProxyOfFrontend(t *testing.T) {
 	skip.Below(t, level.All)
 	single, _ := url.Parse(server.Start(t, server.Require(t, version), server.Options{Volume: t.TempDir()}).URL)
 	routes := http.NewServeMux()
@@ -63,15 +59,14 @@ func TestTransferThroughDistributedGateway(t *testing.T) {
 	})
 	front := httptest.NewServer(routes)
 	t.Cleanup(front.Close)
-	f := behindGateway(t, front.URL, false)
-	t.Run("GrownRecord", f.grownRecordRestores)
-	t.Run("Filters", f.filtersAreNamed)
+	behindProxy(t, front.URL, false).grownRecordRestores(t)
 }
 
-func behindGateway(t *testing.T, address string, real bool) frontend {
-	gateway := startGateway(t, address, "--distributed")
-	gateway.await(t, "/ready", "")
-	return frontend{url: "http://" + gateway.clients, client: client.New("http://" + gateway.clients), real: real}
+func behindProxy(t testing.TB, address string, real bool) frontend {
+	clients := server.FreeAddress(t)
+	background(t, "proxy", "--server="+address, "--clients="+clients, "--address="+server.FreeAddress(t))
+	awaitListener(t, clients)
+	return frontend{url: "http://" + clients, client: client.New("http://" + clients), real: real}
 }
 
 func (f frontend) api(tenant string) *chromaapi.Server {
@@ -138,23 +133,5 @@ func (f frontend) grownRecordRestores(t *testing.T) {
 	got, err := dataset.Read(t.Context(), f.client, restored)
 	if diff := dataset.Diff(want, got); err != nil || diff != "" {
 		t.Errorf("%v: -want, +got:\n%s", err, diff)
-	}
-}
-
-func (f frontend) filtersAreNamed(t *testing.T) {
-	place, records := dataset.Place{Tenant: rand.Text(), Database: "shop", Name: "docs"}, map[string]dataset.Record{}
-	for v := int64(-3); v <= 9; v++ {
-		records[fmt.Sprint(v)] = dataset.Record{Vector: []float32{float32(v), 1}, Metadata: map[string]any{"v": v, "tag": "a"}}
-	}
-	single := server.Start(t, server.Require(t, version), server.Options{Volume: t.TempDir()})
-	must(t, dataset.Data{place: {Space: "cosine", Records: records}}.Load(t.Context(), client.New(single.URL)))
-	for _, dry := range []bool{true, false, false} {
-		report, err := transfer.Run(t.Context(), frontend{url: single.URL}.api(place.Tenant), f.api(""), transfer.Options{DryRun: dry}, nil)
-		if got := report.Warnings(); err != nil || len(got) != 1 || !strings.Contains(got[0], `The key "v" has negative integers`) {
-			t.Fatalf("want one warning about v, got %v, %q and %q", err, got, report.Problems())
-		}
-		if !dry {
-			f.awaitIndex(t, place)
-		}
 	}
 }

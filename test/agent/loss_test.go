@@ -10,9 +10,11 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"k8s.io/utils/ptr"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/internal/valdclient"
 	"github.com/function-chroma/function-chroma/test/e2e/vald/standin"
 	"github.com/function-chroma/function-chroma/test/support/level"
@@ -56,11 +58,13 @@ func TestLargerBackupStaysUntilConfirmed(t *testing.T) {
 		add(t, f.chroma, collection.ID, i, 1)
 		wantLoss(t, f.mustSave(t, secret, keep), full, "Retention keeps "+full.Snapshot[:8])
 	}
+	message, _ := run(t, secret, fillCommand(t.TempDir())...)
+	wantLoss(t, ptr.Deref(report.ReadRestore(message).Alarm, v1alpha1.BackupStatus{}), full, "Retention keeps")
 	plainRestic(t, secret, "tag", "--add=mine", full.Snapshot) // It changes the ID.
 	list := wantBackups(t, secret, 500, 2)
 	full = list[0]
 	wantLoss(t, list[1], full, "has 500 records")
-	message, _ := run(t, secret, "restore", "--folder="+t.TempDir(), "--of=demo")
+	message, _ = run(t, secret, "restore", "--folder="+t.TempDir(), "--of=demo")
 	if !strings.Contains(message, "The backup "+full.Snapshot[:8]) {
 		t.Errorf("want the larger backup in the result of latest, got %s", message)
 	}

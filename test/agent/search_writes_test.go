@@ -141,9 +141,8 @@ func TestFiltersStayRightBesideLargeRequests(t *testing.T) {
 	if got := s.answeredByAgent(); got != 20 {
 		t.Errorf("the agent has answered %d of 20 searches", got)
 	}
-	f := filtering{searching: s, in: in}
 	padded := `"include":[],"where":{"file":{"$lt":0.5}}` + strings.Repeat(" ", 9<<20)
-	if got := f.ids(s.proxy, "get", padded); len(got) != 20 {
+	if got := s.collectionAt(s.proxy, in).IDs("get", padded); len(got) != 20 {
 		t.Errorf("want the 20 records of file 0 for a body that fits into no memory, got %d", len(got))
 	}
 }

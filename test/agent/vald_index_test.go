@@ -29,6 +29,7 @@ type fragileVald struct {
 	*testing.T
 
 	agents    [2]atomic.Pointer[standin.Agent]
+	folders   [2]string
 	addresses []string
 	gateway   string
 	variables []string
@@ -57,7 +58,13 @@ func newFragileVald(t *testing.T) *fragileVald {
 }
 
 func (v *fragileVald) startEmpty(agent int) {
-	config := standin.Config{Dimension: 2, DistanceType: "l2", ObjectType: "float", IndexPath: v.TempDir()}
+	v.folders[agent] = v.TempDir()
+	v.crash(agent)
+}
+
+// crash starts an agent from its last save.
+func (v *fragileVald) crash(agent int) {
+	config := standin.Config{Dimension: 2, DistanceType: "l2", ObjectType: "float", IndexPath: v.folders[agent]}
 	started, err := standin.NewAgent(fmt.Sprint("agent-", agent), config)
 	must(v.T, err)
 	v.agents[agent].Store(started)
@@ -146,7 +153,7 @@ func TestRestoreIsBaselineOfVald(t *testing.T) {
 	v.startEmpty(1)
 	v.reportRestart("agent-1", 20)
 	v.insert(1, "new", 30)
-	wantLoss(t, v.backUp("--uid=second", restored), good, "the agent agent-1 lost")
+	wantLoss(t, v.backUp("--uid=second", restored), good, "agent-1 lost")
 	annotate := regexp.MustCompile(`kubectl annotate valdoperatorrelease other --overwrite vald.vdaas.org/loss-handled=\S+Z -n apps\n`)
 	condition := finding.New(finding.BackupSucceeded, finding.Facts{"name": "other", "namespace": "apps"})
 	condition.Detail = v.backUp("--uid=third", "--name=vald:other").Message
@@ -158,4 +165,45 @@ func TestRestoreIsBaselineOfVald(t *testing.T) {
 	if message, succeeded := v.restoreLatest("--only-missing"); !succeeded || !strings.Contains(message, "written: 30.") {
 		t.Errorf("want the vectors of the suspect backup, got %s", message)
 	}
+}
+
+func TestCrashLosesNoBackedUpVector(t *testing.T) {
+	skip.Below(t, level.Merge)
+	v := newFragileVald(t)
+	v.insert(0, "first", 36)
+	v.insert(1, "second", 20)
+	v.backUp()
+	v.crash(0)
+	v.crash(1)
+	v.reportRestart("agent-1", 0)
+	if got := v.backUp(); got.Records != 56 || got.Message != "" {
+		t.Errorf("want all 56 vectors without a warning, got %+v", got)
+	}
+}
+
+func TestRestoreKeepsAlarmOfLostIndexes(t *testing.T) {
+	skip.Below(t, level.Merge)
+	v := newFragileVald(t)
+	v.insert(0, "first", 40)
+	v.insert(1, "second", 40)
+	good := v.backUp()
+	endSecond()
+	v.startEmpty(0)
+	v.startEmpty(1)
+	restarts, err := json.Marshal(map[string]arguments.ValdRestart{"agent-0": {Time: time.Now()}, "agent-1": {Time: time.Now()}})
+	must(t, err)
+	v.restarts = []string{"--vald-restarts=" + string(restarts)}
+	v.insert(0, "new", 3)
+	if got := v.backUp(); !strings.HasPrefix(got.Message, "The backup "+good.Snapshot[:8]) {
+		t.Errorf("want a message that begins with the larger backup, got %q", got.Message)
+	}
+
+	next := newFragileVald(t)
+	next.variables = v.variables
+	message, _ := next.restoreLatest("--only-missing")
+	alarm := report.ReadRestore(message).Alarm
+	if alarm == nil {
+		t.Fatalf("want an alarm, got %s", message)
+	}
+	wantLoss(t, *alarm, good, "agent-0, agent-1 lost")
 }

@@ -23,13 +23,12 @@ func TestKubectlCommandsOfDocs(t *testing.T) {
 	shell := s.shell(t, "../..")
 	s.load(t, "ready")
 	s.defineKindsOfInstallation(t)
-	// Crossplane would define this kind of docs/guides/composition.md.
+	// Crossplane would define this kind of docs/guides/gitops.md.
 	s.define(t, open("platform.example.org", "v1alpha1", "VectorStore", "vectorstores", extv1.NamespaceScoped),
 		open("apiextensions.crossplane.io", "v2", "CompositeResourceDefinition", "compositeresourcedefinitions", extv1.ClusterScoped))
-	// A reader has installed Crossplane, Flux for docs/guides/tenants.md, and the controllers of docs/guides/route.md.
+	// A reader has installed Crossplane, and the controllers for the route in docs/guides/access.md.
 	s.define(t, kindsOfRoute()...)
-	s.define(t, open("kustomize.toolkit.fluxcd.io", "v1", "Kustomization", "kustomizations", extv1.NamespaceScoped))
-	if output, err := shell("kubectl create namespace crossplane-system; kubectl create namespace flux-system"); err != nil {
+	if output, err := shell("kubectl create namespace crossplane-system"); err != nil {
 		t.Fatalf("%v: %s", err, output)
 	}
 	pages, err := filepath.Glob("../../docs/*/*.md")
@@ -44,7 +43,7 @@ func TestKubectlCommandsOfDocs(t *testing.T) {
 	examples, ran := strings.NewReplacer("NAMESPACE", namespace, "NAME", "demo", "SIZE", "20Gi",
 		"VERSION", "v0.1.0", "backup.env", "/dev/null", "token.txt", "/dev/null",
 		"--namespace big", "--namespace "+namespace, "secrets.yaml", "examples/tutorial/store.yaml",
-		"--namespace apps -f demo.yaml", "-f examples/single-node.yaml"), 0
+		"--namespace apps -f demo.yaml", "-f examples/single-node.yaml", "demo.yaml", "examples/single-node.yaml"), 0
 	for _, page := range append(pages, "../../README.md") {
 		text, err := os.ReadFile(page)
 		if err != nil {
@@ -67,13 +66,15 @@ func TestKubectlCommandsOfDocs(t *testing.T) {
 	}
 }
 
-// TestExportedSecretsReturn follows the page on disasters with its own commands: it exports from one cluster, and applies in a new one.
+// TestExportedSecretsReturn follows the section on a lost namespace with its own commands: it exports from one cluster, and applies in a new one.
 func TestExportedSecretsReturn(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile("../../docs/guides/disasters.md")
+	page, err := os.ReadFile("../../docs/guides/restore.md")
 	if err != nil {
 		t.Fatal(err)
 	}
+	_, section, _ := strings.Cut(string(page), "\n## A lost namespace\n")
+	section, _, _ = strings.Cut(section, "\n## ")
 	folder := t.TempDir()
 	lost, next := start(t).shell(t, folder), start(t).shell(t, folder)
 	run := func(shell func(string) (string, error), script string) string {
@@ -84,7 +85,7 @@ func TestExportedSecretsReturn(t *testing.T) {
 		return output
 	}
 	printed := func(pattern string) string {
-		return strings.Join(regexp.MustCompile(`(?m)^    kubectl `+pattern+`$`).FindAllString(string(page), -1), "\n")
+		return strings.Join(regexp.MustCompile(`(?m)^    kubectl `+pattern+`$`).FindAllString(section, -1), "\n")
 	}
 	run(lost, `kubectl create namespace apps
 		for name in backup tokens limited-tokens tls; do kubectl create secret generic demo-$name --namespace apps --from-literal key=$name; done

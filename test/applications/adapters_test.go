@@ -33,7 +33,7 @@ func (s step) compare(t *testing.T, got string) {
 }
 
 func TestSettingsOfTheManualWork(t *testing.T) {
-	page, err := filepath.Abs("../../docs/guides/applications.md")
+	page, err := filepath.Abs("../../docs/guides/tenants.md")
 	if err != nil {
 		t.Fatal(err)
 	}

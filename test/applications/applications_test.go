@@ -41,7 +41,7 @@ func TestPythonApplications(t *testing.T) {
 		{"ReadOnlyDatabase", "search", "shop", with(results("is read-only"), limited)},
 		{"ReadOnlyServer", "audit", "shop", with(results("is read-only"), map[string]string{"other_tenant": "ok"})},
 		{"Tenant", "team", "wiki", with(results("ok"), limited)},
-		// docs/guides/tenants.md warns of the two faults of the async client. Remove each warning when Chroma fixes its fault.
+		// docs/guides/troubleshooting.md warns of the two faults of the async client. Remove each warning when Chroma fixes its fault.
 		{"SeveralClients", "shop", "shop", map[string]string{
 			"second_client": "shop,team", "second_async_client": "shop,shop", "async_client_without_ca": "ok",
 		}},

@@ -61,7 +61,9 @@ func run(ctx context.Context, checkout, commit, render string) (string, error) {
 }
 
 func compare(ctx context.Context, upstream upstream, version chart.Version, sample v1alpha1.Chroma, render string) (string, error) {
-	values, wrong := chart.Derive(sample.Name, sample.Namespace, *sample.Spec.Distributed, version)
+	spec := *sample.Spec.Distributed
+	spec.Profile = v1alpha1.ProfileChart
+	values, wrong := chart.Derive(sample.Name, sample.Namespace, spec, version)
 	if !wrong.None() {
 		return "", fmt.Errorf("cannot derive its values: %s", wrong.Text())
 	}

@@ -46,16 +46,18 @@ func TestDemo(t *testing.T) {
 		"chroma status demo | grep -E 'Wanted": "blocked: DowngradeChangesFormat",
 		"chroma check demo":                    "searched 1 of 1",
 		"chroma history demo":                  "The deletion of 1,000 records of documents",
-		"chroma restore":                       "has 1,000 records",
-		"chroma status demo-restored":          "1 collection, 2,000 records",
+		"chroma restore":                       "Wrote 1,000 records and deleted 0. The copy is verified.",
 	} {
 		if got := shown.of(command); !strings.Contains(got, want) {
 			t.Errorf("want %q from %s, got:\n%s", want, command, got)
 		}
 	}
+	if got := shown.of("chroma restore"); !strings.Contains(got, "and its PVC are deleted.") {
+		t.Errorf("want the deletion of the temporary Chroma, got:\n%s", got)
+	}
 	afterLoss := strings.Join((*shown)[slices.Index(*shown, shown.of("chroma restore latest --into")):], "")
 	for _, want := range []string{
-		"It is the full backup", ", and has 3,000 records", "2 collections, 3,000 records",
+		"It is the full backup", ", and has 4,000 records", "2 collections, 4,000 records",
 	} {
 		if !strings.Contains(afterLoss, want) {
 			t.Errorf("want %q after the lost disk, got:\n%s", want, afterLoss)

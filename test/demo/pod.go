@@ -91,8 +91,10 @@ func (p *pod) start(ctx context.Context) (err error) {
 	if err != nil {
 		return fmt.Errorf("cannot reach the agent: %w", err)
 	}
-	return errors.Join(p.forward("/"+p.name+"-1:"+strconv.Itoa(report.Port)+"/proxy", "http://"+address),
-		p.forward("/http:"+p.name+"-rw:8000/proxy", p.running.URL))
+	p.lock.Lock()
+	p.servers[chroma.PodName(p.name)] = strings.TrimPrefix(p.running.URL, "http://")
+	p.lock.Unlock()
+	return p.forward("/"+p.name+"-1:"+strconv.Itoa(report.Port)+"/proxy", "http://"+address)
 }
 
 // restart the simulated Pod. Its init containers are real from now on.

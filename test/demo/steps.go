@@ -8,12 +8,15 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/plugin/cmd/check"
+	"github.com/function-chroma/function-chroma/plugin/cmd/copying"
 	"github.com/function-chroma/function-chroma/plugin/cmd/explain"
 	"github.com/function-chroma/function-chroma/plugin/cmd/history"
 	"github.com/function-chroma/function-chroma/plugin/cmd/restore"
@@ -164,7 +167,6 @@ func restoreRecords(ctx context.Context, d *demo) error {
 	if err := errors.Join(err, demo.createRepository(ctx), demo.replace(ctx, d, withBackup)); err != nil {
 		return err
 	}
-	d.runJob = func(job *unstructured.Unstructured) { demo.backUp(ctx, job) }
 	return demo.undoDeletion(ctx, d)
 }
 
@@ -189,15 +191,30 @@ func (p *pod) undoDeletion(ctx context.Context, d *demo) error {
 	if command == "" {
 		return errors.New("cannot find the command that restores in the output of history")
 	}
-	d.kubectl(ctx, command)
-	restored := *p
-	restored.name = "demo-restored"
-	if err := restored.follow(ctx, ""); err != nil {
-		return err
+	restoring, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	temporary := *p
+	temporary.running = nil
+	var started sync.WaitGroup
+	d.created = func(object *unstructured.Unstructured) {
+		switch {
+		case object.GetKind() == chroma.GroupVersionKind().Kind:
+			temporary.name = object.GetName()
+			started.Go(func() {
+				if err := temporary.follow(restoring, ""); err != nil {
+					cancel(err)
+				}
+			})
+		case object.GetKind() == "Job" && object.GetLabels()[chroma.LabelTemporary] == "": // The other Job is a timer without Pods.
+			go p.backUp(ctx, object)
+		}
 	}
-	d.running = append(d.running, &restored)
-	d.grep(ctx, "chroma status demo-restored", "Content")
-	return nil
+	d.kubectl(restoring, command)
+	failure := context.Cause(restoring)
+	cancel(nil)
+	started.Wait()
+	_ = temporary.stop() // The end of the context may have killed its programs.
+	return failure
 }
 
 func lostDisk(ctx context.Context, d *demo) error {
@@ -214,7 +231,7 @@ func lostDisk(ctx context.Context, d *demo) error {
 	if err != nil {
 		return err
 	}
-	d.say("With spec.backup.continuous, a client adds 2,000 records to the 1,000. Seconds later, the demo deletes the volume.")
+	d.say("With spec.backup.continuous, a client adds 2,000 records to the first 2,000. Seconds later, the demo deletes the volume.")
 	err = errors.Join(demo.awaitSaved(ctx), demo.write(ctx, "news"), demo.awaitSaved(ctx), demo.loseDisk(ctx))
 	if stop(); err != nil {
 		return err
@@ -259,7 +276,9 @@ func (d *demo) plugin(ctx context.Context, line string) string {
 	}
 	plugin, f := factory.NewRoot(genericiooptions.IOStreams{In: strings.NewReader(""), Out: &printed, ErrOut: &printed}, os.Getenv, time.Now)
 	// The other commands would take half a minute to compile.
-	plugin.AddCommand(status.New(f), upgrade.New(f), explain.New(f), check.New(f), history.New(f), restore.New(f))
+	plugin.AddCommand(status.New(f), upgrade.New(f), explain.New(f), check.New(f), history.New(f), restore.New(f, copying.Back))
+	ctx, cancel := context.WithTimeout(ctx, 15*time.Minute) // A command that waits for something that the demo does not play must end.
+	defer cancel()
 	factory.Execute(ctx, plugin, args)
 	return printed.String()
 }

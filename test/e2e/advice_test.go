@@ -135,12 +135,22 @@ var adviceTable = []struct {
 		{reasons: reasons{finding.VolumeAtCeiling}, provoke: inTurn(setCeilingToSize, fillDisk(25))},
 		{reasons: reasons{finding.VolumeCannotGrow}, provoke: inTurn(forbidExpansion, setSpec(`storage: {maxSize: 20Gi}`), fillDisk(25))},
 	}},
+	{"Driver", smallPatient, []advice{
+		{
+			reasons: reasons{finding.VolumeCannotGrow}, variant: "InUse", afterwards: runKubectl("annotate pvc demo-1 " + expandsOffline + "-"),
+			provoke: inTurn(runKubectl("annotate pvc demo-1 "+expandsOffline+"=true"), setSpec(`storage: {size: 400Mi}`)),
+		},
+		{
+			reasons: reasons{finding.VolumeCannotGrow}, variant: "Infeasible",
+			provoke: inTurn(runKubectl("annotate pvc demo-1 "+largestDisk+"=800Mi"), setSpec(`storage: {size: 1Gi}`)),
+		},
+	}},
 	{"Growth", smallPatient, []advice{
 		{reasons: reasons{finding.RecentlyKilled}, provoke: inTurn(addCustomers, setSpec(`resources: {limits: {memory: 150Mi}}`), readUntilKilled)},
 		{
 			reasons: reasons{finding.MemoryCannotGrow}, correct: runKubectl("delete quota memory"),
 			outside: "An administrator must change the quota, so the command only shows what needs the memory.",
-			provoke: inTurn(runKubectl("create quota memory --hard=limits.memory=800Mi"), setSpec(`maxMemory: 1Gi, resources: {limits: {memory: 280Mi}}`)),
+			provoke: inTurn(runKubectl("create quota memory --hard=limits.memory=360Mi"), setSpec(`maxMemory: 1Gi, resources: {limits: {memory: 280Mi}}`)),
 		},
 		{reasons: reasons{finding.MemoryAtCeiling}, provoke: setSpec(`maxMemory: 280Mi`)},
 	}},
@@ -274,12 +284,13 @@ var notAboutData = reasons{
 	finding.Unreachable, finding.Timeout, finding.AuthenticationFailed, finding.DatabaseNotFound, finding.DatabaseNotEmpty, finding.TLSFailed,
 	finding.BucketNotFound, finding.AccessDenied, finding.VirtualHostNotResolvable, finding.HostNotAllowed, finding.ResetEnabled,
 	finding.SingleNodeFields, finding.IndexingStalled, finding.IndexingAbandoned,
-	finding.BacklogLarge, finding.ComponentKilled, finding.StoreUnsupported, finding.GarbageCollectionStalled, finding.DeveloperSettings,
+	finding.BacklogLarge, finding.ComponentKilled, finding.StoreUnsupported, finding.GarbageCollectionStalled,
 	finding.SettingsOutdated, finding.DependsOnOneNode,
 	// The deployment of Vald, and held changes, which leave the vectors unchanged.
 	finding.Pending, finding.Failed, finding.ReleaseFailed, finding.HelmOperatorForbidden, finding.NoHelmOperator, finding.SwitchUnconfirmed,
 	finding.OldClusterUnreachable, finding.UnknownFields, finding.TooFewAgents, finding.AgentPoolEmpty, finding.NodesNotVisible,
 	finding.IndexSettingsChange, finding.StatefulSetChange, finding.AgentsStartEmpty, finding.FewerAgents, finding.RestartLosesVectors,
+	finding.RemovalLosesVectors, finding.EdgeSizesKept, finding.DistanceIgnored,
 	finding.StatefulSetOutdated, finding.NoNodeWithLabels, finding.NoSuchStorageClass, finding.ValdPodFailing, finding.MetricsAPIMissing,
 	finding.MetricsAPIUnavailable,
 	// Crossplane and the installation.

@@ -38,7 +38,7 @@ type victim interface {
 	isHalfFilled() (seen string, is bool)
 	// killServer does not wait for the next one.
 	killServer()
-	// watchClients fails if a client gets an answer that docs/guides/disasters.md rules out.
+	// watchClients fails if a client gets an answer that docs/guides/restore.md rules out.
 	watchClients() (stop func())
 	// loseRecords deletes most records. It also changes one and adds one, which hasData then expects.
 	// After undo, hasData expects the earlier content of the changed record.

@@ -122,7 +122,7 @@ func TestDistributedDisaster(t *testing.T) {
 	c := newChromaVictim(newDisaster(newScene(t, 0), kindChroma, "demo", "7075"), "rust-frontend-service")
 	in := &installation{scene: c.scene, stopPostgres: c.startPostgres(), stopStore: c.startStore()}
 	c.files = append(c.files, values.Values(in.prepare(protectedSpec())).
-		With("spec.gateway.replicas", 1).With("spec.distributed.profile", "Production").
+		With("spec.gateway.replicas", 1).
 		With("spec.distributed.queryService.replicas", 1).With("spec.distributed.compactionService.replicas", 1))
 	c.keepSecrets("tokens", "postgres", "bucket")
 	c.backdoor, c.loseServices = chroma.RestoreName("demo"), func() {

@@ -32,7 +32,7 @@ func TestFailedDisksOfVecturaDB(t *testing.T) {
 	newDiskDrill(t, "7092", map[string]any{"image": vectura}).playAll()
 }
 
-// A diskDrill has a single node with the backups of the README.
+// A diskDrill has a single node with the backups of examples/team.yaml.
 type diskDrill struct{ *chromaVictim }
 
 func newDiskDrill(t *testing.T, port string, spec map[string]any) diskDrill {

@@ -4,13 +4,9 @@ package e2e
 
 import (
 	"crypto/sha256"
-	"encoding/json"
-	"fmt"
 	"math"
 	"math/rand/v2"
 	"net/http"
-	"os"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
@@ -20,7 +16,6 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/intake"
 	"github.com/function-chroma/function-chroma/internal/transfer/chromaapi/block"
-	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
 
@@ -36,7 +31,6 @@ func TestDistributedServersWithData(t *testing.T) {
 		"access":  map[string]any{"tokensSecret": map[string]any{"name": "tokens"}},
 		"gateway": map[string]any{"replicas": 1, "holdTimeout": "10s"},
 	})
-	manifest["spec"].(map[string]any)["distributed"].(map[string]any)["profile"] = "Production"
 	in.apply(manifest)
 	in.waitSettled(8 * time.Minute)
 	in.waitCondition("demo", "GatewayReady", "True", "GatewayAvailable")
@@ -45,7 +39,7 @@ func TestDistributedServersWithData(t *testing.T) {
 		name string
 		run  func()
 	}{
-		{"Differences", in.compareWithSingleNode}, {"Records", in.writeGeneratedRecords}, {"Keys", in.writeLongKeys},
+		{"Records", in.writeGeneratedRecords}, {"Keys", in.writeLongKeys},
 		{"Garbage", waitCollected},
 	} {
 		t.Run(step.name, func(t *testing.T) {
@@ -57,83 +51,6 @@ func TestDistributedServersWithData(t *testing.T) {
 
 func (in *installation) postTo(via *client.Client, collection, verb string, body, answer any) error {
 	return via.Call(in.Context(), http.MethodPost, recordsPath(collection, verb), body, answer)
-}
-
-// compareWithSingleNode runs each row of the manual's table on both systems.
-func (in *installation) compareWithSingleNode() {
-	page, err := os.ReadFile(filepath.Join(in.root, "docs", "concepts", "distributed-differences.md"))
-	in.must(err)
-	var rows [][]string
-	for line := range strings.Lines(string(page)) {
-		if cells := strings.Split(line, "|")[1:]; len(cells) > 0 {
-			for i := range cells {
-				cells[i] = strings.Trim(cells[i], " `")
-			}
-			rows = append(rows, cells)
-		}
-	}
-	single := client.New(server.Start(in.T, server.Require(in.T, "1.5.9"), server.Options{Volume: in.TempDir()}).URL)
-	for column, via := range []*client.Client{single, in.admin()} {
-		created, err := via.CreateCollection(in.Context(), client.Collection{Name: "differences"})
-		in.must(err)
-		var ids, embeddings, documents, metadatas []any
-		for i, row := range rows[2:] {
-			ids, embeddings = append(ids, row[0]), append(embeddings, embedding(i))
-			documents, metadatas = append(documents, nil), append(metadatas, nil)
-			switch stored := json.RawMessage(row[1]); {
-			case strings.HasPrefix(row[0], "Document"):
-				documents[i] = stored
-			case strings.HasPrefix(row[0], "Answer"):
-				metadatas[i] = map[string]any{row[0]: strings.Repeat("x", 1<<20)}
-			case len(stored) > 0:
-				metadatas[i] = map[string]any{row[0]: stored}
-			}
-		}
-		body := map[string]any{"ids": ids, "embeddings": embeddings, "documents": documents, "metadatas": metadatas}
-		in.must(in.postTo(via, created.ID, "add", body, nil))
-		if via != single {
-			in.waitIndexed(created.ID)
-			time.Sleep(3 * time.Second) // A frontend keeps the old version of a collection for two seconds.
-		}
-		for _, row := range rows[2:] {
-			if want, got := row[3+column], in.tryRow(via, created.ID, row[0], json.RawMessage(row[2])); got != want {
-				in.Errorf("%s, %s: the manual says %q, the server %q", row[0], rows[0][3+column], want, got)
-			}
-		}
-	}
-	in.says(in.chromaCommand(fine, "check", "demo", "--deep", "--write=false"),
-		`"Negative integer"`, `"Float beyond 6 digits"`)
-}
-
-func (in *installation) tryRow(via *client.Client, collection, name string, filter json.RawMessage) string {
-	ask := map[string]any{"ids": []string{name}, "include": []string{"metadatas"}}
-	switch {
-	case name == "Largest batch of clients":
-		var limits map[string]any
-		in.must(via.Call(in.Context(), http.MethodGet, "/pre-flight-checks", nil, &limits))
-		return fmt.Sprint(limits["max_batch_size"])
-	case name == "Answer above 40 MiB":
-		var queries [][]float32
-		for i := range 41 { // Each finds the record of 1 MiB.
-			queries = append(queries, embedding(i))
-		}
-		ask["query_embeddings"] = queries
-		err := in.postTo(via, collection, "query", ask, nil)
-		if err != nil && strings.Contains(err.Error(), "too large") {
-			return "fails"
-		}
-		in.must(err)
-		return "works"
-	case strings.HasPrefix(name, "Document"):
-		ask["where_document"] = filter
-	default:
-		ask["where"] = map[string]any{name: filter}
-	}
-	var found client.Records
-	if in.must(in.postTo(via, collection, "get", ask, &found)); len(found.IDs) == 0 {
-		return "no"
-	}
-	return "found"
 }
 
 // A generatedRecord has one text, in one of these fields.
@@ -212,7 +129,7 @@ func (in *installation) writeGeneratedRecords() {
 	if err := writeUpTo(admin, 32<<20); statusOfAnswer(err) != http.StatusTooManyRequests || total < 12<<20 {
 		in.Errorf("want 429 at 16 MiB, got %v after %d bytes", err, total)
 	}
-	in.must(writeUpTo(in.client("demo-server", adminToken), 44<<20)) // Other gateways would pass these.
+	in.must(writeUpTo(in.pastProxy(), 44<<20)) // Other frontends would pass these.
 	compare("without a compactor")
 	in.resume("demo")
 	in.kubectl("wait", "statefulset/compaction-service", "--for=jsonpath={.status.readyReplicas}", "--timeout=2m")
@@ -222,7 +139,6 @@ func (in *installation) writeGeneratedRecords() {
 	compare("during the compaction")
 	in.waitIndexed(collection)
 	compare("after the compaction")
-	// The plugin writes to a frontend, past the gateway.
 	in.says(in.chromaCommand(fine, "copy", "demo", "demo", "--collection=generated", "--to-collection=copied"),
 		intake.ErrBacklog.Error())
 	if states := in.kubectl("get", "pods", "-o", "jsonpath={..lastState}"); strings.Contains(states, "OOMKilled") {
@@ -230,20 +146,20 @@ func (in *installation) writeGeneratedRecords() {
 	}
 }
 
-// writeLongKeys sends the first past the gateway, which must find it in the collection's schema.
+// writeLongKeys sends the first past the proxy, which must find it in the collection's schema.
 func (in *installation) writeLongKeys() {
 	collection := in.collection("keys")
-	add := func(service, letter string) error {
+	add := func(via *client.Client, letter string) error {
 		body := batch("")
 		body["metadatas"].([]map[string]any)[0][strings.Repeat(letter, 2<<20)] = 1
-		return in.postTo(in.client(service, adminToken), collection, "add", body, nil)
+		return in.postTo(via, collection, "add", body, nil)
 	}
-	in.must(add("demo-server", "a"))
+	in.must(add(in.pastProxy(), "a"))
 	in.waitIndexed(collection)
-	if err := add("rust-frontend-service", "b"); statusOfAnswer(err) != http.StatusBadRequest {
-		in.Errorf("keys of 4 MiB: want 400 from the gateway, got %v", err)
+	if err := add(in.admin(), "b"); statusOfAnswer(err) != http.StatusBadRequest {
+		in.Errorf("keys of 4 MiB: want 400 from the proxy, got %v", err)
 	}
-	in.must(add("rust-frontend-service", "a"))
+	in.must(add(in.admin(), "a"))
 }
 
 // deleteCollections deletes a collection and forks, as backups do. The result waits until they have left.

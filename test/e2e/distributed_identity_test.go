@@ -23,7 +23,6 @@ func TestDistributedServersWithIdentity(t *testing.T) {
 	s.kubectl("create", "serviceaccount", "cloud")
 	demo := in.prepare(map[string]any{"serviceAccountName": "cloud"})
 	spec := section(demo, "spec", "distributed")
-	spec["profile"] = "Production"
 	delete(section(spec, "objectStorage", "s3"), "credentialsSecret")
 	const cloud = cluster.Address + ":7072"
 	script := filepath.Join(s.root, "test", "e2e", "distributed_cloud.py")

@@ -19,10 +19,10 @@ import (
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
 
-// TestDistributedServersUnderLoad writes through the gateways as fast as they admit it. The steps share one Chroma.
+// TestDistributedServersUnderLoad writes through two frontends as fast as they admit it. The steps share one Chroma.
 func TestDistributedServersUnderLoad(t *testing.T) {
 	in, manifest := newSmallInstallation(t)
-	in.apply(manifest.With("spec.gateway.replicas", 2))
+	in.apply(manifest.With("spec.distributed.frontend.replicas", 2))
 	in.waitSettled(5 * time.Minute)
 	for _, step := range []struct {
 		name string
@@ -56,7 +56,7 @@ func chunks(first, count, textSize int, nextVector func() []float32) (records cl
 	return records
 }
 
-// addPatiently repeats a write after 429, as a client with a rate limit does. Each connection can reach another gateway.
+// addPatiently repeats a write after 429, as a client with a rate limit does. Each connection can reach another frontend.
 func (in *installation) addPatiently(collection string, records client.Records) error {
 	for {
 		err := in.admin().Add(in.Context(), collection, records)
@@ -92,7 +92,7 @@ func (in *installation) writeLargeBatches() {
 	const size, total, fitting = 3 << 20, 16, 5
 	collection, vectors := in.collection("large"), sample.Embeddings(8)
 	in.must(in.addPatiently(collection, chunks(0, 1, 100, vectors)))
-	in.waitAllIndexed(collection, 1) // The gateway relies on a compaction for any number of writes.
+	in.waitAllIndexed(collection, 1) // The proxy relies on a compaction for any number of writes.
 
 	err := in.admin().Add(in.Context(), collection, chunks(1, 9, size, vectors))
 	if statusOfAnswer(err) != http.StatusRequestEntityTooLarge || !strings.Contains(err.Error(), fmt.Sprint("at most ", fitting, " ")) {

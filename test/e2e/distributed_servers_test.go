@@ -7,10 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	mathrand "math/rand/v2"
 	"net/http"
 	"os"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -18,6 +20,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/function/decider/distributed"
 	"github.com/function-chroma/function-chroma/function/decider/distributed/chart"
+	"github.com/function-chroma/function-chroma/function/decider/vald/values"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
 
@@ -40,7 +43,8 @@ func TestDistributedServers(t *testing.T) {
 	overlap(t, &nodePorts)
 	s := newScene(t, 0)
 	in := &installation{scene: s, owner: s, stopPostgres: s.startPostgres(), stopStore: s.startStore()}
-	in.install(nil)
+	in.apply(values.Values(in.prepare(nil)).With("spec.distributed.profile", "Chart"))
+	in.waitSettled(5 * time.Minute)
 	for _, step := range []struct {
 		name string
 		run  func()
@@ -165,6 +169,19 @@ func (in *installation) client(service, token string) *client.Client {
 
 func (in *installation) admin() *client.Client { return in.client("rust-frontend-service", adminToken) }
 
+// pastProxy returns a client of the frontend itself, which only its Pod can reach.
+func (in *installation) pastProxy() *client.Client {
+	port := strconv.Itoa(20_000 + mathrand.IntN(10_000))
+	in.start(filepath.Join(in.binaries, "kubectl"), "--kubeconfig", filepath.Join(in.node.Folder(), "pki", "admin.kubeconfig"),
+		"-n", in.namespace, "port-forward", "deployment/rust-frontend-service", port+":8002")
+	direct := client.NewVia("http://127.0.0.1:"+port, &http.Client{Transport: in.node.Transport(), Timeout: 2 * time.Minute})
+	in.waitState("a forwarded port", time.Minute, func() (string, bool) {
+		err := direct.Heartbeat(in.Context())
+		return fmt.Sprint(err), err == nil
+	})
+	return direct
+}
+
 func (in *installation) addressOf(service string) string {
 	return in.kubectl("get", "service", service, "-o", "jsonpath={.spec.clusterIP}")
 }
@@ -216,18 +233,17 @@ func (in *installation) waitIndexed(collection string) {
 	})
 }
 
-// setProfile on a running Chroma, with a collection that a compactor of an earlier release has given up.
+// setProfile to the default on a running Chroma, with a collection that a compactor of an earlier release has given up.
 func (in *installation) setProfile() {
 	collection := in.collection("before")
 	_, err := in.query("sysdb", "UPDATE collections SET compaction_failure_count = 5")
 	in.must(errors.Join(err, in.add(in.admin(), collection, "")))
 	in.waitIndexed(collection)
 	in.must(in.add(in.admin(), collection, ""))
-	in.says(in.chromaCommand(fine, "status", "demo"), "spec.distributed.profile")
 
 	in.kubectl("patch", "chroma", "demo", "--type=merge", "-p", `{"spec": {
 		"access": {"tokensSecret": {"name": "tokens"}, "allowFrom": [{"podSelector": {}}]}, "gateway": {"replicas": 1},
-		"distributed": {"profile": "Production", "frontend": {"replicas": 2}}}}`)
+		"distributed": {"profile": null, "frontend": {"replicas": 2}}}}`)
 	in.waitSettled(8 * time.Minute)
 	in.waitCondition("demo", "GatewayReady", "True", "GatewayAvailable")
 	if count, err := in.admin().Count(in.Context(), collection); count != 20 {
@@ -294,16 +310,18 @@ func (in *installation) writeLargeRecords() {
 	largest, stalled, tooLarge := in.collection("largest"), in.collection("stalled"), strings.Repeat("x", 9_000_000)
 	in.must(in.add(in.admin(), largest, tooLarge[:4<<20-100]))
 	if err := in.add(in.admin(), stalled, tooLarge); statusOfAnswer(err) != http.StatusBadRequest {
-		in.Errorf("a value of 9 MB: want 400 from the gateway, got %v", err)
+		in.Errorf("a value of 9 MB: want 400 from the proxy, got %v", err)
 	}
-	in.must(in.add(in.client("demo-server", adminToken), stalled, tooLarge))
+	in.must(in.add(in.pastProxy(), stalled, tooLarge))
+	// Chroma can overlook a slow write until the next one: it marks the collection for the compactors before the write is in its log.
+	in.must(in.add(in.admin(), stalled, ""))
 	in.waitIndexed(largest)
 	in.wait("a stalled collection in the status", 4*time.Minute, func() (string, bool) {
 		found := in.chroma("demo").Status.StalledCollections
 		return fmt.Sprint(found), len(found) == 1 && found[0].ID == stalled
 	})
 	in.says(in.waitCondition("demo", "Indexing", "False", "IndexingStalled"), stalled)
-	in.says(in.chromaCommand(fine, "status", "demo"), "default_tenant/default_database/stalled", "10 writes not indexed")
+	in.says(in.chromaCommand(fine, "status", "demo"), "default_tenant/default_database/stalled", "20 writes not indexed")
 	in.deleteFirst(stalled)
 	in.waitIndexed(stalled)
 }

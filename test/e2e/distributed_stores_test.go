@@ -22,7 +22,7 @@ func newSmallInstallation(t *testing.T) (*installation, values.Values) {
 	overlap(t, &nodePorts)
 	s := newScene(t, 0)
 	in := &installation{scene: s, owner: s, stopPostgres: s.startPostgres(), stopStore: s.startStore()}
-	return in, values.Values(in.prepare(nil)).With("spec.distributed.profile", "Production").
+	return in, values.Values(in.prepare(nil)).
 		With("spec.distributed.queryService.replicas", 1).With("spec.distributed.compactionService.replicas", 1)
 }
 

@@ -5,6 +5,7 @@ package e2e
 import (
 	"encoding/json"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -267,7 +268,7 @@ func (s *scene) waitMembers(want map[string]int32) {
 	})
 }
 
-// checkNoSecrets in the Chroma, its events and workloads, and the function's log.
+// checkNoSecrets in the Chroma, its events and workloads, the logs, and the arguments of the sysdb.
 func (s *scene) checkNoSecrets() {
 	s.Helper()
 	logs, err := s.run(s.Context(), nil, "kubectl", "-n", crossplaneNamespace, "logs", "-l", "app.kubernetes.io/name=function-chroma", "--tail=-1")
@@ -277,11 +278,20 @@ func (s *scene) checkNoSecrets() {
 	for name, text := range map[string]string{
 		"the function's log": logs, "events": s.kubectl("get", "events", "-o", "yaml"),
 		"the Chroma": s.kubectl("get", "chroma", "demo", "-o", "yaml"), "workloads": s.kubectl("get", "deployments,statefulsets,jobs,configmaps", "-o", "yaml"),
+		"the sysdb's log": s.kubectl("logs", "deployment/sysdb"),
 	} {
 		for _, secret := range []string{postgresPassword, storeSecret} {
 			if strings.Contains(text, secret) {
 				s.Errorf("%s has the secret %s", name, secret)
 			}
+		}
+	}
+	files, _ := filepath.Glob("/proc/[0-9]*/cmdline")
+	for _, file := range files {
+		// The sysdb of another test can have the profile Chart.
+		arguments, _ := os.ReadFile(file)
+		if strings.Contains(string(arguments), "--kubernetes-namespace="+s.namespace) && strings.Contains(string(arguments), postgresPassword) {
+			s.Errorf("a process has the password in its arguments: %q", arguments)
 		}
 	}
 }

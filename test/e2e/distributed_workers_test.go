@@ -75,14 +75,13 @@ func section(object map[string]any, path ...string) map[string]any {
 	return object
 }
 
-// followGuide copies the profile and the components from the manifest in docs/guides/distributed.md.
+// followGuide copies the components from the manifest in docs/guides/distributed.md.
 func (in *installation) followGuide(spec map[string]any) {
 	page, err := os.ReadFile(filepath.Join(in.root, "docs", "guides", "distributed.md"))
 	in.must(err)
 	var guide map[string]any
 	in.must(yaml.Unmarshal([]byte(strings.TrimPrefix(strings.Split(string(page), "```")[1], "yaml")), &guide))
 	guide = section(guide, "spec", "distributed")
-	spec["profile"] = guide["profile"]
 	for name := range guide {
 		if component, ok := spec[name].(map[string]any); ok && component["resources"] != nil {
 			maps.Copy(component, section(guide, name))

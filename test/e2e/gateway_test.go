@@ -238,7 +238,7 @@ func (g *guarded) hibernateAndWake() {
 			g.Errorf("token %q without a server: want 401 at once, got %d: %s", token, status, body)
 		}
 	}
-	g.says(g.shown(fine, "check", g.name), "there is no ready server")
+	g.says(g.shown(unhealthy, "check", g.name), "PodStarting", "there is no ready server")
 	g.says(g.shown(unhealthy, "status", g.name), "2/2 ready")
 	if len(held) > 0 {
 		g.Fatalf("without a server, the gateway has answered %d", <-held)

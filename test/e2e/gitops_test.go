@@ -214,7 +214,7 @@ func (st story) hasData() {
 	st.wantData(st.c.via("demo-rw", admin), st.c.data)
 }
 
-// loseNamespace while the tool is suspended, as docs/guides/disasters.md says. The same commit brings all back, with new tokens.
+// loseNamespace while the tool is suspended, as docs/guides/restore.md says. The same commit brings all back, with new tokens.
 func (st story) loseNamespace() {
 	old := st.token("demo-client-shop", "CHROMA_TOKEN")
 	st.suspend()

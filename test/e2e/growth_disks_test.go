@@ -3,14 +3,17 @@
 package e2e
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
@@ -60,6 +63,9 @@ func (s *scene) provideDisk(ctx context.Context, pvc corev1.PersistentVolumeClai
 		return nil
 	}
 	folder := filepath.Join(s.node.Folder(), "volumes", name)
+	if refusal, err := s.refusalOfDriver(ctx, pvc); err != nil || refusal != "" {
+		return errors.Join(err, s.patchStatus(ctx, pvc, refusal))
+	}
 	if volume, err := s.get(ctx, kindVolume, "", name); err != nil || volume != nil && pvc.Status.Phase != corev1.ClaimBound {
 		return err
 	}
@@ -78,7 +84,36 @@ spec: {
 	if pvc.Status.Phase != corev1.ClaimBound {
 		return err
 	}
-	grown := fmt.Appendf(nil, `{"status": {"capacity": {"storage": %q}}}`, request)
-	_, patchErr := s.client.Resource(kindPVC.resource).Namespace(pvc.Namespace).Patch(ctx, pvc.Name, types.MergePatchType, grown, metav1.PatchOptions{}, "status")
-	return errors.Join(err, patchErr)
+	const grown = `{"capacity": {"storage": %q}, "conditions": null, "allocatedResourceStatuses": null}`
+	return errors.Join(err, s.patchStatus(ctx, pvc, fmt.Sprintf(grown, request)))
+}
+
+// These annotations of a PVC limit its driver.
+const expandsOffline, largestDisk = "example.org/offline", "example.org/largest"
+
+// refusalOfDriver returns the status that Kubernetes' external-resizer writes if the driver refuses. Empty: it expands the volume.
+func (s *scene) refusalOfDriver(ctx context.Context, pvc corev1.PersistentVolumeClaim) (string, error) {
+	var state string
+	request, since := pvc.Spec.Resources.Requests.Storage(), time.Now()
+	pod, err := s.get(ctx, kindPod, pvc.Namespace, pvc.Name)
+	switch largest := pvc.Annotations[largestDisk]; {
+	case largest != "" && request.Cmp(resource.MustParse(largest)) > 0:
+		state = "ControllerResizeInfeasible"
+	case pvc.Annotations[expandsOffline] != "" && pod != nil:
+		state = "ControllerResizeInProgress"
+	default:
+		return "", err
+	}
+	if at := slices.IndexFunc(pvc.Status.Conditions, func(c corev1.PersistentVolumeClaimCondition) bool { return c.Type == "ControllerResizeError" }); at >= 0 {
+		since = pvc.Status.Conditions[at].LastTransitionTime.Time
+	}
+	return fmt.Sprintf(`{"allocatedResources": {"storage": %q}, "allocatedResourceStatuses": {"storage": %q},
+		"conditions": [{"type": "ControllerResizeError", "status": "True", "message": "the driver refuses", "lastTransitionTime": %q}]}`,
+		request, state, since.UTC().Format(time.RFC3339)), err
+}
+
+func (s *scene) patchStatus(ctx context.Context, pvc corev1.PersistentVolumeClaim, status string) error {
+	patch := []byte(`{"status": ` + cmp.Or(status, "{}") + `}`)
+	_, err := s.client.Resource(kindPVC.resource).Namespace(pvc.Namespace).Patch(ctx, pvc.Name, types.MergePatchType, patch, metav1.PatchOptions{}, "status")
+	return err
 }

@@ -250,3 +250,44 @@ func TestFullVolume(t *testing.T) {
 	g.hasImport()
 	stop()
 }
+
+// TestGrowthWithinLimitRange creates four collections a second on a small server, whose namespace allows less than its ceiling.
+// A stricter LimitRange then must not keep the next Pod from starting.
+func TestGrowthWithinLimitRange(t *testing.T) {
+	overlap(t)
+	s := newScene(t, 1)
+	limitTo := func(most string) {
+		s.must(s.applyText(t.Context(), fmt.Appendf(nil, `apiVersion: v1
+kind: LimitRange
+metadata: {name: memory, namespace: %s}
+spec: {limits: [{type: Container, max: {memory: %s}, default: {memory: 100Mi}}]}`, s.namespace, most)))
+	}
+	waitLimit := func(want string) {
+		s.waitState("a ready server with "+want, 3*time.Minute, func() (string, bool) {
+			pod := s.pod("demo")
+			return "another limit", pod != nil && pod.Spec.Containers[0].Resources.Limits.Memory().String() == want
+		})
+		s.waitReady("demo", "1.5.9")
+	}
+	limitTo("380Mi")
+	s.apply(manifest("demo", "1.5.9", func(spec map[string]any) {
+		spec["resources"], spec["maxMemory"] = map[string]any{"limits": map[string]any{"memory": "200Mi"}}, "1600Mi"
+	}))
+	waitLimit("200Mi")
+	server, plan, created := s.server("demo"), importPlan{records: 20, dimension: 384, hasOwnCollections: true}, 0
+	for pace := time.Tick(time.Second / 4); created < 200; created++ {
+		<-pace
+		collection, err := server.CreateCollection(t.Context(), client.Collection{Name: plan.collection(created)})
+		if err != nil || server.Add(t.Context(), collection.ID, plan.batch(created)) != nil {
+			break // Without a gateway, the restart fails a request.
+		}
+	}
+	s.logf("the server has stopped after %d collections", created)
+	if kill := s.chroma("demo").Status.LastKill; kill != nil || s.serversStarted("demo") > 1 && s.chroma("demo").Status.Sizes == nil {
+		t.Errorf("the server was killed before it could grow: %+v", kill)
+	}
+	waitLimit("380Mi")
+	limitTo("300Mi")
+	s.kubectl("delete", "pod", "demo-1")
+	waitLimit("300Mi")
+}

@@ -97,17 +97,18 @@ func withHistory(history string) map[string]any {
 	})
 }
 
-// restoreDrafts with the command that history prints. There is no backup yet.
+// restoreDrafts with the time that history prints. There is no backup yet.
 func (s *scene) restoreDrafts() {
 	source := s.pod("demo").UID
 	history := s.shown(fine, "history", "demo")
 	s.says(history, "The deletion of 1,000 records of books")
-	command := strings.Fields(regexp.MustCompile(`kubectl chroma restore .*`).FindString(history))
-	if len(command) == 0 {
+	found := regexp.MustCompile(`kubectl chroma restore --at (\S+)`).FindStringSubmatch(history)
+	if found == nil {
 		s.Fatal("history prints no command that restores")
 	}
-	at := command[slices.Index(command, "--at")+1]
-	s.says(s.shown(fine, append(command[2:], "--wait")...), "is backed up first", "as it was at "+at, "later writes to 1,000 records")
+	at := found[1]
+	s.says(s.shown(fine, "restore", "--of=demo", "--at="+at, "--name=demo-restored", "--wait"),
+		"is backed up first", "as it was at "+at, "later writes to 1,000 records")
 	s.hasBooks("demo-restored", allBooks())
 	s.finds("demo-restored", books)
 	s.hasBooks("demo", finalBooks())

@@ -117,7 +117,7 @@ func TestCutNetwork(t *testing.T) {
 	}
 }
 
-// cutDuringWrite cuts the network while the server works on a write. docs/guides/gateway.md promises 502 within 20 s.
+// cutDuringWrite cuts the network while the server works on a write. The limits of GatewayAvailable promise 502 within 20 s.
 func (n *nodeScene) cutDuringWrite(node string) {
 	n.Helper()
 	path := filepath.Join(n.folderOf("demo"), "chroma.sqlite3")

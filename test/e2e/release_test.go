@@ -50,10 +50,10 @@ func TestUpgradeFromRelease(t *testing.T) {
 
 		outside := newScene(t, 0)
 		outside.startCaller("stranger", "app=api")
-		before := s.running()
+		before := s.workloads()
 		s.installBuild(current)
 		s.waitReconciled()
-		if diff := cmp.Diff(before, s.running()); diff != "" {
+		if diff := cmp.Diff(before, s.workloads()); diff != "" {
 			t.Errorf("the upgrade changed what runs: -before, +after:\n%s", diff)
 		}
 		s.checkProviderConfig()
@@ -276,10 +276,10 @@ func (s *upgrade) record(folder string) {
 	}
 }
 
-// running objects by their identity and the number of changes to their spec. A gateway gets the new agent with a rolling update.
-func (s *upgrade) running() []string {
+// workloads and PVCs by their identity and the number of changes to their spec. A gateway gets the new agent with a rolling update.
+func (s *scene) workloads() []string {
 	s.Helper()
-	return strings.Split(s.kubectl("get", "pods,persistentvolumeclaims,deployments,statefulsets,jobs,valdreleases",
+	return strings.Split(s.kubectl("get", "pods,persistentvolumeclaims,deployments,statefulsets,jobs",
 		"-l", "app.kubernetes.io/component!="+chroma.ComponentGateway, "-o",
 		`jsonpath={range .items[*]}{.kind} {.metadata.name} {.metadata.uid} {.metadata.generation} {.metadata.deletionTimestamp}{"\n"}{end}`), "\n")
 }
@@ -376,6 +376,9 @@ func (s *upgrade) checkValds() {
 	s.waitConditionOf(kindValdOperatorRelease, "delivered", "Ready", "True", "Available")
 	if held := s.kubectl("get", "valdoperatorreleases", "-o", "jsonpath={..heldChange}"); held != "" {
 		s.Errorf("after the upgrade, the function holds the changes %s", held)
+	}
+	if got := s.kubectl("get", "valdoperatorreleases", "-o", "jsonpath={..clusters[*].defaults}"); got+" " != strings.Repeat("Operator ", 4) {
+		s.Errorf("want the defaults of the operator for each Vald, got %s", got)
 	}
 	delete(s.valdDefaults(), "time_zone")
 	s.apply(s.delivered)

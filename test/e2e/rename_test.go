@@ -8,7 +8,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/decider/vald/values"
 )
 
-// TestRenameAndMove follows docs/guides/rename.md, and loses the new namespace while the manifest still has its source.
+// TestRenameAndMove follows docs/guides/restore.md, and loses the new namespace while the manifest still has its source.
 func TestRenameAndMove(t *testing.T) {
 	overlap(t)
 	c := newSingleNodeVictim(t, "7099", 5, nil)

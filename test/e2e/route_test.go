@@ -27,7 +27,7 @@ import (
 // listener of the example's Gateway, on the loopback of the node.
 const listener = "127.0.0.1:8443"
 
-// TestRoute follows docs/guides/route.md with the real Traefik and cert-manager. No request through the route may fail.
+// TestRoute follows docs/guides/access.md with the real Traefik and cert-manager. No request through the route may fail.
 func TestRoute(t *testing.T) {
 	s := newScene(t, 1)
 	if s.node == nil {

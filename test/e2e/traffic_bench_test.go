@@ -25,7 +25,7 @@ import (
 	"github.com/function-chroma/function-chroma/test/support/traffic"
 )
 
-// team is the Chroma of the README.
+// team is the Chroma of examples/team.yaml.
 const team = "team"
 
 // TestMeasureTraffic runs the applications of test/twin for TRAFFIC_TIME. The first half has restarts, compactions and
@@ -46,6 +46,7 @@ func TestMeasureTraffic(t *testing.T) {
 	}()
 
 	began := time.Now()
+	defer s.watchForCrashAlert()()
 	backUp := func() { s.chromaCommand(fine, "backup", "create", team, "--wait") }
 	restart := func(how func()) func() {
 		return func() {
@@ -95,20 +96,43 @@ func TestMeasureTraffic(t *testing.T) {
 	s.shown(fine, "check", team)
 }
 
-// startTeam applies the manifest of the README, and creates a limited token for each application.
+// watchForCrashAlert fails if the usual rule KubePodCrashLooping would fire: for 15 minutes, each five minutes have seen a container in its back-off.
+func (s *scene) watchForCrashAlert() (stop func()) {
+	const window, lasting = 5 * time.Minute, 15 * time.Minute
+	const waiting = `{{range $pod := .items}}{{range .status.containerStatuses}}{{if .state.waiting}}{{if eq .state.waiting.reason "CrashLoopBackOff"}}
+		{{$pod.metadata.uid}}/{{.name}}{{end}}{{end}}{{end}}{{end}}`
+	first, last, longest := map[string]time.Time{}, map[string]time.Time{}, time.Duration(0)
+	end := s.meanwhile(func() error {
+		time.Sleep(5 * time.Second)
+		for container := range strings.FieldsSeq(s.kubectl("get", "pods", "-o", "go-template="+waiting)) {
+			if time.Since(last[container]) > window {
+				first[container] = time.Now()
+				s.logf("%s is in its back-off", container)
+			}
+			last[container], longest = time.Now(), max(longest, time.Since(first[container])+window)
+		}
+		return nil
+	})
+	return func() {
+		end()
+		if s.logf("RESULT the alert on crashing Pods was pending for at most %s", longest.Round(time.Second)); longest >= lasting {
+			s.Error("that alert has fired")
+		}
+	}
+}
+
+// startTeam applies that example, and creates a limited token for each application.
 func (s *scene) startTeam() traffic.Target {
-	readme, err := os.ReadFile("../../README.md")
+	text, err := os.ReadFile("../../examples/team.yaml")
 	s.must(err)
-	_, text, _ := strings.Cut(string(readme), "```yaml\n")
-	text, _, _ = strings.Cut(text, "```")
 	var object map[string]any
-	s.must(yaml.Unmarshal([]byte(text), &object))
+	s.must(yaml.Unmarshal(text, &object))
+	delete(section(object, "metadata"), "namespace")
 	s.startStore()
 	s.kubectl("create", "secret", "generic", "team-backup",
 		"--from-env-file="+filepath.Join(s.createBackupSecret(), "backup.env"))
 	trust := s.createCertificate("team-tls")
 	s.apply(object)
-	s.chromaCommand(fine, "token", "create", team, "admin")
 	s.waitReady(team, "1.5.9")
 	s.waitGateway(team)
 	address := read[corev1.Service](s, kindService, chroma.ServiceName(team)).Spec.ClusterIP

@@ -68,14 +68,15 @@ func TestValdDelivery(t *testing.T) {
 	t.Log("Another id")
 	setClusters(0, true, valdv1.Cluster{Name: "tokyo", ID: "there"})
 	s.apply(search)
-	s.waitConditionOf(kindObject, tokyo+".there", "Synced", "False", "ReconcileError")
+	s.waitConditionOf(kindObject, "lookup-"+tokyo+".there", "Synced", "False", "ReconcileError")
 	s.waitVald("search", valdv1.PhaseWaitingCreateVrs, tokyo)
 	s.startOtherCluster()
 	s.kubectl("--server="+cluster.OtherAddress, "create", "namespace", s.namespace)
 	s.installValdRelease(cluster.OtherAddress, s.standInChart())
 	// Otherwise provider-kubernetes waits up to a minute before it tries again.
-	s.kubectl("annotate", "objects.kubernetes.m.crossplane.io", tokyo+".there", "test=served")
+	s.kubectl("annotate", "objects.kubernetes.m.crossplane.io", "--all", "test=served")
 	s.waitVald("search", valdv1.PhaseCompleted, tokyo)
+	s.says(s.kubectl("--server="+cluster.OtherAddress, "get", "networkpolicies,clusterroles", "-o", "name"), "/access-"+tokyo, "/"+valdv1.DiscovererRole)
 	// The other cluster has no Nodes and no controllers, so its Vald is not ready until the test says so.
 	s.waitObserved("False", "ValdNotReady", "False")
 	s.waitConditionOf(kindValdOperatorRelease, "search", "SwitchPending", "True", "SuccessorNotDeployed")

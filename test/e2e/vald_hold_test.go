@@ -16,6 +16,7 @@ func TestValdKeepsVectors(t *testing.T) {
 	overlap(t)
 	s := newValdScene(t)
 	s.change(s.spec)
+	s.waitNarrowDiscoverer()
 	s.says(s.waitFor("VectorsSaved", "True", "SavedRegularly"), "save indexed vectors every 2s")
 	s.fill()
 	s.waitSaved()
@@ -138,7 +139,7 @@ func TestValdVolumes(t *testing.T) {
 	s.says(s.kubectl("get", "pvc", "-o", "jsonpath={..storageClassName}"), other+" "+other)
 }
 
-// TestValdFewerAgents removes a machine whose two agents have both replicas of some vectors, in the way of docs/guides/vald-data.md.
+// TestValdFewerAgents removes a machine whose two agents have both replicas of some vectors, in the way of docs/guides/vald.md.
 func TestValdFewerAgents(t *testing.T) {
 	overlap(t)
 	s := newValdScene(t)

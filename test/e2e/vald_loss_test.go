@@ -22,11 +22,16 @@ import (
 	"github.com/function-chroma/function-chroma/test/e2e/cluster"
 )
 
-func newRealValdScene(t *testing.T) *valdScene {
+func requireRealVald(t *testing.T) {
 	t.Helper()
 	if !hasRealVald() {
 		t.Skip("E2E_VALD_IMAGES names no images of Vald") //nolint:forbidigo // Only the scheduled workflow has them.
 	}
+}
+
+func newRealValdScene(t *testing.T) *valdScene {
+	t.Helper()
+	requireRealVald(t)
 	return newValdSceneWithBackups(t)
 }
 

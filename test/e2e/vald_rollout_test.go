@@ -35,7 +35,9 @@ func (s *valdScene) rolledOut() (seen string, done bool) {
 		if !podReady(&pod) || pod.DeletionTimestamp != nil {
 			return pod.Name + " is not ready", false
 		}
-		missing--
+		if pod.OwnerReferences[0].Kind != "DaemonSet" {
+			missing--
+		}
 	}
 	return fmt.Sprint(missing, " Pods are missing"), missing == 0
 }

@@ -88,10 +88,12 @@ func TestVald(t *testing.T) {
 		t.Errorf("the ValdRelease of taiwan changed with the missing id: %v, before %v, after %v", err, before, after)
 	}
 
-	// When its entry is no longer active, the function deletes its ValdRelease, because the other Valds are ready.
+	// When its entry is no longer active, the function deletes its ValdRelease. Without volumes, that needs a permission.
 	s.waitConditionOf(kindValdOperatorRelease, "search", "ServerReady", "True", "ValdServing")
 	setStandby(search, false, valdv1.Cluster{Name: "taiwan"})
 	s.apply(search)
+	s.waitConditionOf(kindValdOperatorRelease, "search", "UpgradeBlocked", "True", "RemovalLosesVectors")
+	s.chromaCommand(fine, "allow", "change", "vor/search", "--yes")
 	s.waitVald("search", valdv1.PhaseCompleted, release("tokyo"), release("osaka"))
 	setStandby(search, true, taiwan)
 

@@ -80,14 +80,14 @@ func TestAlertsFire(t *testing.T) {
 }
 
 func TestEachAlertHasTestAndRunbook(t *testing.T) {
-	tests, page := read(t, "testdata/alerts.yaml"), read(t, "../../docs/guides/monitoring.md")
+	tests, page := read(t, "testdata/alerts.yaml"), read(t, "../../docs/reference/alerts.md")
 	for _, rule := range alerts(t).Spec.Groups[0].Rules {
 		if !strings.Contains(tests, "- name: "+rule.Alert+"\n") {
 			t.Errorf("testdata/alerts.yaml has no test of %s", rule.Alert)
 		}
-		if !strings.Contains(page, "\n### "+rule.Alert+"\n") ||
-			!strings.HasSuffix(rule.Annotations["runbook_url"], "/docs/guides/monitoring.md#"+strings.ToLower(rule.Alert)) {
-			t.Errorf("docs/guides/monitoring.md has no section for %s, or the alert does not link to it", rule.Alert)
+		if !strings.Contains(page, "\n## `"+rule.Alert+"`\n") ||
+			!strings.HasSuffix(rule.Annotations["runbook_url"], "/docs/reference/alerts.md#"+strings.ToLower(rule.Alert)) {
+			t.Errorf("docs/reference/alerts.md has no section for %s, or the alert does not link to it", rule.Alert)
 		}
 		if !strings.Contains(rule.Annotations["description"], ": kubectl ") {
 			t.Errorf("the description of %s does not end with a command", rule.Alert)

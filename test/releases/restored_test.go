@@ -8,6 +8,7 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -19,6 +20,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/composition"
 	"github.com/function-chroma/function-chroma/function/decider/vald/values"
 	"github.com/function-chroma/function-chroma/internal/settings"
@@ -253,11 +255,26 @@ func (r *restored) disturbances() []string {
 	var out []string
 	for _, change := range r.changes {
 		changes := change.Outcome != store.OutcomeUpdated || !untyped.Same(contentOf(change.Before), contentOf(change.After))
-		if changes && change.Key != r.key && change.Key.GVK.Kind != "Object" {
+		if changes && change.Key != r.key && change.Key.GVK.Kind != "Object" && !isProtection(change) {
 			out = append(out, fmt.Sprintf("%s %s", change.Outcome, change.Key))
 		}
 	}
 	return out
+}
+
+// isProtection says whether a write only takes away what a distributed Chroma or a Vald never needed. No Pod restarts for that.
+func isProtection(change store.Change) bool {
+	switch name := change.Key.Name; change.Key.GVK.Kind {
+	case "RoleBinding": // It was for the ServiceAccount default, which no component has.
+		return strings.HasSuffix(name, "-service-memberlist-readerwriter-binding")
+	case "PodDisruptionBudget", "NetworkPolicy", "ClusterRole":
+		return change.Outcome == store.OutcomeCreated &&
+			slices.Contains([]string{"query-service", "compaction-service", "chroma-components", valdv1.DiscovererRole}, name)
+	case valdv1.KindValdRelease:
+		return change.Outcome == store.OutcomeUpdated &&
+			untyped.Same(map[string]any(values.Of(change.Before.Object).WithNarrowRole(change.Key.Namespace)), change.After.Object["spec"])
+	}
+	return false
 }
 
 // contentOf an object. A Service of release A begins to publish unready Pods, which interrupts no client.

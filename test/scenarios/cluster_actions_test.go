@@ -119,7 +119,7 @@ func (r *run) restoreStatus(t *choice) bool {
 	if !found {
 		return false
 	}
-	// The status of an earlier PVC comes back only in a restored cluster, which has that PVC too. See docs/guides/disasters.md.
+	// The status of an earlier PVC comes back only in a restored cluster, which has that PVC too. See docs/guides/restore.md.
 	if untyped.Text(r.savedStatus, "status", "pvcUID") != untyped.Text(of, "status", "pvcUID") {
 		return false
 	}

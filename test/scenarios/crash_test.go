@@ -259,7 +259,7 @@ func TestLostPVCKnownFromRecordObject(t *testing.T) {
 	w.want("demo", finding.DataIntact, metav1.ConditionTrue, finding.Intact) // The user wanted an empty volume.
 }
 
-// TestReplacingPVCWithStaleCache follows the advice in docs/guides/disasters.md: wait for PVCLost before you replace a PVC.
+// TestReplacingPVCWithStaleCache follows the advice in docs/guides/restore.md: wait for PVCLost before you replace a PVC.
 func TestReplacingPVCWithStaleCache(t *testing.T) {
 	skip.Below(t, level.Merge)
 	for name, tc := range map[string]struct {

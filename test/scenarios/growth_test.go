@@ -9,9 +9,11 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/yaml"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/finding"
@@ -62,10 +64,53 @@ func TestSizesFollowData(t *testing.T) {
 	kill := func(r *run) { r.did(r.CrashPod(namespace, "demo-1", 137, true)) }
 	wait := func(d time.Duration) func(*run) { return func(r *run) { r.Advance(d) } }
 	noNode := func(r *run) {
-		r.SetUnschedulable(true)
+		r.SetRoom(corev1.ResourceList{"memory": *quantityOf("1500Mi")})
 		near(r)
 		r.reach(func() bool { return r.because(finding.CapacityAvailable) == finding.MemoryCannotGrow })
-		r.SetUnschedulable(false)
+		r.SetRoom(nil)
+	}
+	room := func(name corev1.ResourceName, most string) func(*run) {
+		return func(r *run) { r.SetRoom(corev1.ResourceList{name: *quantityOf(most)}) }
+	}
+	roomAgain := func(r *run) { r.SetRoom(nil) }
+	rule := func(text string) func(*run) {
+		return func(r *run) {
+			object := &unstructured.Unstructured{}
+			r.must(yaml.Unmarshal([]byte(`{apiVersion: v1, metadata: {name: small, namespace: `+namespace+`}, `+text+`}`), object))
+			r.apply(object)
+		}
+	}
+	limitRange := func(most string) func(*run) { return func(r *run) { r.apply(memoryRange(most)) } }
+	wantLimit := func(want string) func(*run) {
+		return func(r *run) {
+			if _, got := r.sizes(); got != quantityOf(want).Value() {
+				r.t.Errorf("want a limit of %s, got %d bytes", want, got)
+			}
+		}
+	}
+	losePod := func(r *run) { r.did(r.deletePod(nil)) }
+	pool := func(largest string) func(*run) {
+		return func(r *run) { r.SetDriver(faults.Driver{Largest: *quantityOf(largest)}) }
+	}
+	offline := func(r *run) { r.SetDriver(faults.Driver{Offline: true}) }
+	edit := func(change func(*chroma.ChromaSpec)) func(*run) {
+		return func(r *run) {
+			change(&r.spec.Spec)
+			r.did(r.applySpec())
+		}
+	}
+	size := func(to string) func(*run) {
+		return edit(func(s *chroma.ChromaSpec) { s.Storage.Size = quantityOf(to) })
+	}
+	// These are the steps that the condition prints.
+	stopUntilExpanded := func(r *run) {
+		r.wantMessage(finding.CapacityAvailable, "kubectl chroma hibernate demo")
+		edit(func(s *chroma.ChromaSpec) { s.Hibernate = true })(r)
+		r.reach(func() bool { return r.because(finding.CapacityAvailable) == finding.EnoughCapacity })
+		if got := r.pvc("demo").Status.Capacity.Storage().String(); got != "20Gi" {
+			r.t.Errorf("the wait has ended at %s", got)
+		}
+		edit(func(s *chroma.ChromaSpec) { s.Hibernate = false })(r)
 	}
 	cases := map[string]struct {
 		maxSize, maxMemory string
@@ -104,7 +149,67 @@ func TestSizesFollowData(t *testing.T) {
 		"MemoryAtCeiling": {maxMemory: "1Gi", steps: []func(*run){near}, want: result{10, 1, 1, finding.MemoryAtCeiling}, message: `"maxMemory":"2Gi"`},
 		"QuotaRefusesMemory": {
 			maxMemory: "8Gi", want: result{10, 1, 1, finding.MemoryCannotGrow}, message: "ResourceQuota memory",
-			steps: []func(*run){func(r *run) { r.apply(memoryQuota("1500Mi")) }, near},
+			steps: []func(*run){func(r *run) { r.apply(memoryQuota("1400Mi")) }, near},
+		},
+		"MemoryGrowsToLimitRange": {
+			maxMemory: "8Gi", steps: []func(*run){limitRange("3Gi"), kill, kill, kill}, want: result{10, 3, 4, finding.MemoryCannotGrow}, message: "LimitRange memory",
+		},
+		"LimitRangeTakesBack": {maxMemory: "8Gi", steps: []func(*run){near, kill, limitRange("3Gi"), losePod}, want: result{10, 3, 4, finding.EnoughCapacity}},
+		"QuotaTakesBack": {
+			maxMemory: "8Gi", want: result{10, 2, 4, finding.EnoughCapacity},
+			steps: []func(*run){near, kill, func(r *run) { r.apply(memoryQuota("3Gi")) }, losePod},
+		},
+		"PolicyTakesBack": {
+			maxMemory: "8Gi", want: result{10, 1, 3, finding.EnoughCapacity},
+			steps: []func(*run){near, func(r *run) { r.policy = *quantityOf("1Gi") }, losePod, wait(5 * time.Minute)},
+		},
+		"FullNodeTakesBack": {
+			maxMemory: "8Gi", steps: []func(*run){near, room("memory", "1500Mi"), losePod, wait(time.Minute)}, want: result{10, 1, 3, finding.EnoughCapacity},
+		},
+		"AutoscalerIsInTime": {
+			maxMemory: "8Gi", steps: []func(*run){near, room("memory", "1500Mi"), losePod, roomAgain}, want: result{10, 2, 3, finding.EnoughCapacity},
+		},
+		"LackOfCPUPausesNothing": {maxMemory: "8Gi", steps: []func(*run){room("cpu", "1m"), near, roomAgain}, want: result{10, 2, 2, finding.EnoughCapacity}},
+		"NodeAfterKill":          {maxMemory: "8Gi", steps: []func(*run){noNode, kill, wantLimit("1536Mi")}, want: result{10, 1, 3, finding.EnoughCapacity}},
+		"NodeHasPartOfStep": {
+			maxMemory: "8Gi", want: result{10, 1, 4, finding.EnoughCapacity},
+			steps: []func(*run){room("memory", "1500Mi"), near, kill, kill, wantLimit("1280Mi")},
+		},
+		"KillThatOnlyAgentSees": {
+			maxMemory: "8Gi", want: result{10, 2, 2, finding.EnoughCapacity},
+			steps: []func(*run){func(r *run) { need(chroma.Needs{KilledAt: r.Now().Unix()})(r) }},
+		},
+		"VolumeGrowsToLimitRange": {
+			maxSize: "80Gi", want: result{15, 1, 1, finding.EnoughCapacity},
+			steps: []func(*run){rule(`kind: LimitRange, spec: {limits: [{type: PersistentVolumeClaim, max: {storage: 15Gi}}]}`), short},
+		},
+		"VolumeAtLimitRange": {
+			maxSize: "80Gi", want: result{10, 1, 1, finding.VolumeCannotGrow}, message: "LimitRange small allows no larger PVC",
+			steps: []func(*run){rule(`kind: LimitRange, spec: {limits: [{type: PersistentVolumeClaim, max: {storage: 10Gi}}]}`), short},
+		},
+		"PoolGivesLess": {maxSize: "80Gi", steps: []func(*run){pool("13Gi"), short, wait(7 * time.Hour)}, want: result{12, 1, 1, finding.EnoughCapacity}},
+		"PoolGivesNothing": {
+			maxSize: "80Gi", steps: []func(*run){pool("10Gi"), short}, want: result{11, 1, 1, finding.VolumeCannotGrow}, message: "the pool has no room",
+		},
+		"TypoInSize":    {steps: []func(*run){pool("100Gi"), size("200Gi")}, want: result{200, 1, 1, finding.VolumeCannotGrow}, message: `"size":"105Gi"`},
+		"TypoTakenBack": {steps: []func(*run){pool("100Gi"), size("200Gi"), size("20Gi")}, want: result{20, 1, 1, finding.EnoughCapacity}},
+		"CeilingLowered": {
+			maxSize: "80Gi", want: result{15, 1, 1, finding.VolumeCannotGrow},
+			steps: []func(*run){offline, short, edit(func(s *chroma.ChromaSpec) { s.Storage.MaxSize = quantityOf("15Gi") })},
+		},
+		"OfflineDriver":     {maxSize: "80Gi", steps: []func(*run){offline, short, stopUntilExpanded}, want: result{20, 1, 2, finding.EnoughCapacity}},
+		"OfflineDriverFull": {steps: []func(*run){offline, full, size("20Gi"), stopUntilExpanded}, want: result{20, 1, 2, finding.EnoughCapacity}},
+		"SlightlyLargerDisk": {
+			maxSize: "80Gi", want: result{10, 1, 1, finding.VolumeFull}, message: "A larger PVC would change nothing",
+			steps: []func(*run){need(chroma.Needs{Size: 32 * gibibyte, FileSystem: 16 * gibibyte, Full: true})},
+		},
+		"SmallerDisk": {
+			maxSize: "80Gi", want: result{10, 1, 1, finding.VolumeFull}, message: "A larger PVC would change nothing",
+			steps: []func(*run){need(chroma.Needs{Size: 8 * gibibyte, FileSystem: 4 * gibibyte, Full: true}), wait(10 * time.Minute)},
+		},
+		"NodeDisk": {
+			maxSize: "80Gi", want: result{10, 1, 1, finding.VolumeFull}, message: "the Node's own disk",
+			steps: []func(*run){need(chroma.Needs{Size: 20 * gibibyte, FileSystem: 10 * gibibyte, Full: true, NodeDisk: true})},
 		},
 		"PolicyRefusesMemory": {
 			maxMemory: "8Gi", want: result{10, 1, 2, finding.MemoryCannotGrow},

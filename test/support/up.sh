@@ -88,7 +88,7 @@ END
 
 up_node() {
   [ "$(uname -s)" = Linux ] && [ "$(id -u)" = 0 ] || fail 'start Docker, or run this command on Linux as root'
-  say 'there is no Docker, so Kubernetes starts as plain processes. The first build is slow: see docs/development/figures.md'
+  say 'there is no Docker, so Kubernetes starts as plain processes. The first build is slow'
   # shellcheck disable=SC2086 # It is a list.
   test/support/tools/build.sh "$BIN" $NODE_TOOLS versitygw
   mkdir -p "$cluster"

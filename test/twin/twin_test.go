@@ -56,8 +56,16 @@ func TestTwin(t *testing.T) {
 	skip.Below(t, level.Merge)
 	server.Require(t, version)
 	plan, agent := traffic.Plan{Seed: number(t, "TWIN_SEED", "1"), Rounds: int(number(t, "TWIN_ROUNDS", "80"))}, buildAgent(t)
+	versions, setups := []string{version}, map[string]parts{
+		"Shortest":         {version: version},
+		"AccessAndGateway": {version: version, access: true, gateway: true},
+	}
+	if level.Includes(level.All) {
+		versions, setups["ShortestVecturaDB"] = append(versions, server.VecturaDB), parts{version: server.VecturaDB}
+		setups["Access"], setups["Gateway"] = parts{version: version, access: true}, parts{version: version, gateway: true}
+	}
 	twins := map[string]outcome{}
-	for _, version := range []string{version, server.VecturaDB} {
+	for _, version := range versions {
 		t.Run("Alone/"+version, func(t *testing.T) {
 			server.Require(t, version)
 			alone := start(t, agent, parts{version: version, alone: true}).measure(plan)
@@ -67,13 +75,7 @@ func TestTwin(t *testing.T) {
 			twins[version] = alone
 		})
 	}
-	for name, with := range map[string]parts{
-		"Shortest":          {version: version},
-		"ShortestVecturaDB": {version: server.VecturaDB},
-		"Access":            {version: version, access: true},
-		"Gateway":           {version: version, gateway: true},
-		"AccessAndGateway":  {version: version, access: true, gateway: true},
-	} {
+	for name, with := range setups {
 		t.Run(name, func(t *testing.T) {
 			alone, hasRun := twins[with.version]
 			if !hasRun {

@@ -12,6 +12,7 @@ import (
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/catalog"
+	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/transfer/archive"
 	"github.com/function-chroma/function-chroma/internal/transfer/valdstore"
 )
@@ -28,15 +29,15 @@ func (s saver) judgeAgents(
 			return "", err
 		}
 	}
-	contents.Agents, contents.Samples, contents.LostAgent = census.Counts, census.Samples, cmp.Or(census.Lost...)
+	contents.Agents, contents.Samples, contents.LostAgent = census.Counts, census.Samples, finding.Few(census.Lost)
 	complete := *contents
 	complete.Incomplete = nil // An incomplete backup records no losses, but it is as suspect as the one before.
 	draft := earlier.Draft(s.request, complete, time.Now())
-	agent := cmp.Or(draft.LostIndex(), cmp.Or(census.StartedEmpty...))
+	agent := cmp.Or(draft.LostIndex(), finding.Few(census.StartedEmpty))
 	if agent == "" {
 		return "", nil
 	}
-	cause := fmt.Sprintf("the agent %s seems to have restarted without its index", agent)
+	cause := fmt.Sprintf("the index of %s seems to have been lost in a restart", agent)
 	suspicion = fmt.Sprintf("The backup is suspect, so a restore from it only adds what is missing: %s.", cause)
 	if draft.LostIndex() == "" { // A loss has its own commands.
 		suspicion += " If no vectors are missing, run this and back up again: " + s.annotateCommand(census.StartedEmpty)

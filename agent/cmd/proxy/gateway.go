@@ -10,7 +10,6 @@ import (
 	"net/url"
 	"os"
 	"runtime/debug"
-	"strconv"
 	"strings"
 
 	"k8s.io/utils/ptr"
@@ -23,8 +22,8 @@ import (
 	"github.com/function-chroma/function-chroma/internal/report"
 )
 
-// gatewayMemory is where the garbage collector starts to run more often. The default limit of the container is 256 MiB.
-const gatewayMemory = 200 << 20
+// softMemory is where the garbage collector starts to run more often. The default limit of the container is 256 MiB.
+const softMemory = 200 << 20
 
 // Gateway holds the requests of clients while the server restarts.
 type Gateway struct {
@@ -41,13 +40,12 @@ func (g Gateway) Run(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return fmt.Errorf("cannot read the URL of the server: %w", err)
 	}
-	debug.SetMemoryLimit(gatewayMemory)
+	debug.SetMemoryLimit(softMemory)
 	logger := slog.New(slog.NewJSONHandler(out, nil))
 	log := func(err error) { fmt.Fprintln(out, err) }
-	backlog, _ := strconv.Atoi(os.Getenv(arguments.VariableBacklog)) // Without a limit, it is not set.
 	options := gateway.Options{
 		Server: server, HoldTimeout: ptr.Deref(g.HoldTimeout, v1alpha1.DefaultHoldTimeout),
-		Certificate: g.Certificate, Log: logger, Distributed: g.Distributed, Backlog: backlog,
+		Certificate: g.Certificate, Log: logger, Distributed: g.Distributed,
 		Origins: strings.Fields(os.Getenv(arguments.VariableOrigins)),
 		Tokens:  proxy.NewTokens(g.Tokens, g.LimitedTokens, g.IssuedTokens, log),
 	}

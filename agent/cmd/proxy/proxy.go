@@ -10,10 +10,14 @@ import (
 	"net/http"
 	"net/http/httputil"
 	"net/url"
+	"os"
+	"runtime/debug"
+	"strconv"
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/adminport"
 	"github.com/function-chroma/function-chroma/agent/proxy"
+	"github.com/function-chroma/function-chroma/agent/proxy/buffer"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/report"
@@ -22,7 +26,7 @@ import (
 // proxyDrainTime is how long a stopping proxy waits for its clients to leave. The frontend stops two seconds later.
 const proxyDrainTime = 8 * time.Second
 
-// Proxy checks the tokens in front of a frontend of distributed Chroma.
+// Proxy stands in front of a frontend of distributed Chroma.
 type Proxy struct {
 	arguments.Proxy
 
@@ -40,6 +44,7 @@ func (p Proxy) Run(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return fmt.Errorf("cannot serve clients: %w", err)
 	}
+	debug.SetMemoryLimit(buffer.Scaled(softMemory))
 	log := func(err error) { fmt.Fprintln(out, err) }
 	tokens := proxy.NewTokens(p.Tokens, p.LimitedTokens, p.IssuedTokens, log)
 	requests, routes := proxy.NewRequestMetrics(), http.NewServeMux()
@@ -50,8 +55,15 @@ func (p Proxy) Run(ctx context.Context, out io.Writer) error {
 	go adminport.Serve(running, log, p.Address, routes, nil)
 
 	logRequest := proxy.Log(slog.New(slog.NewJSONHandler(out, nil)))
-	handler := proxy.NewForFrontend(frontend, tokens, logRequest, requests.Observe)
+	handler := proxy.NewForFrontend(frontend, tokens, backlog, logRequest, requests.Observe)
 	return proxy.Server{Certificate: p.Certificate, Drain: proxyDrainTime}.Serve(ctx, listener, handler)
+}
+
+// backlog is in a file, so that new limits of the other components restart no frontend. Without the file, there is no limit.
+func backlog() int {
+	text, _ := os.ReadFile(os.Getenv(arguments.VariableBacklogFile))
+	bytes, _ := strconv.Atoi(string(text))
+	return bytes
 }
 
 // healthOf passes on whether a frontend has found the other components. Its answer has no data of users.

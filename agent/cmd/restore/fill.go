@@ -81,7 +81,7 @@ func (r Restore) download(ctx context.Context, known *state.Restore, folder stri
 		known.Restore = foundRecords(chosen)
 		return nil
 	}
-	known.Restore = report.Restore{Snapshot: chosen.ID}
+	known.Restore = report.Restore{Snapshot: chosen.ID, Alarm: chosen.Alarm}
 	if err := known.Write(r.Folder); err != nil {
 		return err
 	}

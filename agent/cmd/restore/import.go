@@ -36,46 +36,46 @@ type Import struct {
 // Run writes the progress, and then what was restored, or why the restore is not complete.
 func (i Import) Run(ctx context.Context, out io.Writer) error {
 	transfer.LimitMemory()
-	message, err := i.run(ctx, out)
+	result, err := i.run(ctx, out)
 	if errors.Is(err, archive.ErrOtherData) || errors.Is(err, catalog.ErrNoChoice) ||
 		errors.Is(err, transfer.ErrSelection) {
 		err = exit.With(exit.Refused, err)
 	}
-	message, err = shortened(message, longestMessage), forStatus(err)
+	result.Message, err = shortened(result.Message, longestMessage), forStatus(err)
 	if err == nil && !i.Plan && i.Vald.Gateway != "" {
-		return i.reportWithAgents(ctx, out, message)
+		result.Agents, err = i.countsOfAgents(ctx)
+		termination.AbridgeAgents(result, result.Agents)
 	}
-	return i.Report(out, message, err)
-}
-
-// reportWithAgents lets the function record which agents of Vald have vectors to lose.
-func (i Import) reportWithAgents(ctx context.Context, out io.Writer, message string) error {
-	vald, err := valdstore.Open(i.Vald)
-	if err != nil {
-		return i.Report(out, message, err)
+	if err != nil || len(result.Agents) == 0 && result.Alarm == nil {
+		return i.Report(out, result.Message, err)
 	}
-	defer vald.Close()
-	result := report.Restore{Found: report.FoundRecords, Message: message, Agents: vald.StoredCounts(ctx)}
-	termination.AbridgeAgents(result, result.Agents)
-	if len(result.Agents) == 0 {
-		return i.Report(out, message, nil)
-	}
-	fmt.Fprintln(out, message)
+	fmt.Fprintln(out, result.Message)
 	return i.ReportJSON(io.Discard, result, nil)
 }
 
-func (i Import) run(ctx context.Context, out io.Writer) (_ string, err error) {
+// countsOfAgents lets the function record which agents of Vald have vectors to lose.
+func (i Import) countsOfAgents(ctx context.Context) (map[string]int64, error) {
+	vald, err := valdstore.Open(i.Vald)
+	if err != nil {
+		return nil, err
+	}
+	defer vald.Close()
+	return vald.StoredCounts(ctx), nil
+}
+
+// run returns the result of the restore. That of a plan is the JSON in its Message.
+func (i Import) run(ctx context.Context, out io.Writer) (none report.Restore, err error) {
 	if _, err := i.Choice.Keys(); err != nil && i.Plan {
-		return "", exit.With(exit.Refused, err)
+		return none, exit.With(exit.Refused, err)
 	}
 	var to transfer.Target
 	switch {
 	case i.OnlyMissing && i.Overwrite:
-		return "", exit.Errorf(exit.Refused, "--only-missing and --overwrite exclude each other")
+		return none, exit.Errorf(exit.Refused, "--only-missing and --overwrite exclude each other")
 	case i.Vald.Gateway != "":
 		vald, err := valdstore.Open(i.Vald)
 		if err != nil {
-			return "", err
+			return none, err
 		}
 		defer vald.Close()
 		vald.InUse, to = i.OnlyMissing || i.Overwrite, vald
@@ -86,7 +86,7 @@ func (i Import) run(ctx context.Context, out io.Writer) (_ string, err error) {
 		}
 		to, err = i.Connect(i.Chroma, config)
 		if err != nil {
-			return "", err
+			return none, err
 		}
 	}
 	if !i.Plan {
@@ -94,7 +94,7 @@ func (i Import) run(ctx context.Context, out io.Writer) (_ string, err error) {
 	}
 	found, err := i.plan(ctx, to, out)
 	message, encodeErr := json.Marshal(found)
-	return string(message), cmp.Or(err, encodeErr)
+	return report.Restore{Message: string(message)}, cmp.Or(err, encodeErr)
 }
 
 // choose a backup that has records.
@@ -193,18 +193,18 @@ func (i Import) verdict(chosen repository.Chosen, result transfer.Report, err er
 	return err
 }
 
-func (i Import) restore(ctx context.Context, to transfer.Target, out io.Writer) (string, error) {
+func (i Import) restore(ctx context.Context, to transfer.Target, out io.Writer) (none report.Restore, err error) {
 	repo, folder, err := i.OpenWithFolder(i.Folder)
 	if err != nil {
-		return "", err
+		return none, err
 	}
 	chosen, err := i.choose(ctx, repo)
 	if err != nil {
-		return "", err
+		return none, err
 	}
 	from, err := i.download(ctx, repo, chosen, folder, out)
 	if err != nil {
-		return "", err
+		return none, err
 	}
 	if chroma, isChroma := to.(*chromaapi.Server); isChroma {
 		stop := chroma.AnnounceRestore(ctx)
@@ -212,7 +212,7 @@ func (i Import) restore(ctx context.Context, to transfer.Target, out io.Writer) 
 	}
 	result, err := i.apply(ctx, chosen, from, to, out)
 	if err != nil {
-		return "", err
+		return none, err
 	}
 	sentences := append([]string{restored(chosen)}, i.counts(result)...)
 	if lacks := from.Incomplete(); len(lacks) > 0 {
@@ -223,5 +223,5 @@ func (i Import) restore(ctx context.Context, to transfer.Target, out io.Writer) 
 	if text := strings.Join(notes, " "); len(text) > 1500 {
 		notes = []string{fmt.Sprintf("%.1500s… The log of the Pod has all warnings.", text)}
 	}
-	return strings.Join(append(sentences, notes...), " "), nil
+	return report.Restore{Found: report.FoundRecords, Message: strings.Join(append(sentences, notes...), " "), Alarm: chosen.Alarm}, nil
 }

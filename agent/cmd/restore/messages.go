@@ -137,7 +137,8 @@ func (i Import) refuseFiles(chosen repository.Chosen) error {
 	}
 	instead := "\nTo replace all data of a single node instead: " +
 		i.command(append(i.restoreOf(chosen), "--into", i.targetName(), "--replace")...)
-	if len(first)+len(second)+len(instead) >= longestMessage {
+	// A user who asks for some records wants to keep the others.
+	if len(first)+len(second)+len(instead) >= longestMessage || i.OnlyMissing || i.Overwrite || len(choiceFlags(i.Choice)) > 0 {
 		instead = ""
 	}
 	return exit.Errorf(exit.Refused, "%s\n%s%s", first, second, instead)

@@ -58,7 +58,7 @@ func (r Restore) Run(ctx context.Context, out io.Writer) error {
 		if cause := volume.WhyUnwritable(r.Folder); err != nil && cause != "" {
 			return errors.Join(err, r.ReportJSON(out, report.Restore{Unwritable: cause, Message: report.TextOf(cause)}, nil))
 		}
-		if result.Found == "" {
+		if result.Found == "" && result.Alarm == nil {
 			return r.Report(out, result.Message, forStatus(err))
 		}
 		return r.ReportJSON(out, result, err)

@@ -13,9 +13,15 @@ import (
 type smallVolumeError struct {
 	// database is the size that the backup has at least, and disk that of the file system.
 	database, disk int64
+	// isOfNode says that the file system is the Node's own.
+	isOfNode bool
 }
 
 func (e smallVolumeError) Error() string {
+	if e.isOfNode {
+		return fmt.Sprintf("The backup has %s, and does not fit on the Node's own disk without making the kubelet evict Pods. "+
+			"Free space on that disk, or use another Node.", words.Size(e.database))
+	}
 	return fmt.Sprintf("The backup does not fit on the volume, which has %s. "+
 		"With its indexes, it needs a volume of about %s. Raise spec.storage.size, or spec.storage.maxSize.",
 		words.Size(e.disk), words.Size(e.needs().Size))
@@ -23,7 +29,7 @@ func (e smallVolumeError) Error() string {
 
 // needs has room for indexes as large as the database, and leaves a third free.
 func (e smallVolumeError) needs() *v1alpha1.Needs {
-	return &v1alpha1.Needs{Size: 3 * e.database, FileSystem: e.disk}
+	return &v1alpha1.Needs{Size: 3 * e.database, FileSystem: e.disk, NodeDisk: e.isOfNode}
 }
 
 func (e smallVolumeError) result() report.Restore {
@@ -34,8 +40,8 @@ func (e smallVolumeError) result() report.Restore {
 // download that fills the volume counts too.
 func (r Restore) inSpace(size int64, download func() error) error {
 	before, err := filesystem.Read(r.Folder)
-	if err == nil && float64(size) > before.Free {
-		return smallVolumeError{database: size, disk: int64(before.Size)}
+	if err == nil && float64(size) > before.Usable() {
+		return smallVolumeError{database: size, disk: int64(before.Size), isOfNode: before.OfNode}
 	}
 	downloadErr := download()
 	if after, err := filesystem.Read(r.Folder); downloadErr != nil && err == nil && after.Exhausted() {

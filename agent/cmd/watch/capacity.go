@@ -15,10 +15,14 @@ import (
 
 // newRoomMaker returns the parts that keep the volume from filling up.
 func (s *sidecar) newRoomMaker(log func(error)) *keeper.RoomMaker {
+	kills := node.Kills{}
 	return &keeper.RoomMaker{
 		Gauge: &keeper.Gauge{
 			Folder: s.Folder, Name: node.VolumeName(s.Folder), Guard: brake.NewGuard(s.Folder), State: s.state,
-			Memory: func() (used, limit int64) { return s.files.Memory(), node.MemoryLimit() },
+			Memory: func() (used, limit, killedAt int64) {
+				kills = kills.After(s.files.Processes(), node.CountKills(), time.Now()) // The Gauge makes one call at a time.
+				return s.files.Memory(), node.MemoryLimit(), kills.Last
+			},
 		},
 		Keeper: &keeper.Keeper{
 			Folder: s.Folder, History: ptr.Deref(s.History, v1alpha1.DefaultHistory), State: s.state, Answers: s.answers,

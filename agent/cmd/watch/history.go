@@ -72,7 +72,7 @@ func (c counter) countInTurn(ctx context.Context, query history.Query, answer *h
 	}
 	answer.setProgress(history.Progress{})
 	period := log.Period{
-		Since: query.Since, Until: query.Until, Interval: query.Interval, Collection: query.Collection,
+		Since: query.Since, Until: query.Until, Interval: query.Interval, Tenant: query.Tenant, Collection: query.Collection,
 		Progress: func(done, total int) { answer.setProgress(history.Progress{Done: done, Total: total}) },
 	}
 	err := c.count(ctx, period, func(found report.Activity) error { return answer.write(history.Line{Activity: &found}) })

@@ -189,8 +189,9 @@ func (s *sidecar) serveClients(
 		HasDimension: func(ctx context.Context, id string) bool { return chromadb.HasDimension(ctx, s.Folder, id) },
 	}, logged, s.requests.Observe))
 	clients.Go(func() {
-		// With the agent's small heap, the garbage collector would run after every few searches. Nothing touches this memory.
-		ballast := make([]byte, 32<<20)
+		// With the agent's small heap, the garbage collector would run after every few searches. Nothing uses this memory,
+		// but Go clears all of it if a part was in use before. So it must fit into the container.
+		ballast := make([]byte, buffer.Scaled(32<<20))
 		defer runtime.KeepAlive(ballast)
 		if err := (proxy.Server{Certificate: s.Certificate}).Serve(ctx, listener, s.withPluginRoutes(handler, plugin)); err != nil {
 			fmt.Fprintln(out, err)

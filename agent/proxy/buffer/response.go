@@ -5,6 +5,8 @@ import (
 	"encoding/json/jsontext"
 	"io"
 	"net/http"
+
+	"github.com/tidwall/gjson"
 )
 
 // The most that is read of an error, and of the IDs in an answer.
@@ -38,4 +40,15 @@ func unread(response *http.Response, start io.Reader) {
 		io.Reader
 		io.Closer
 	}{io.MultiReader(start, response.Body), response.Body}
+}
+
+// Elements returns the JSON of each element of a list, and nothing for any other value.
+func Elements(list string) (elements []string) {
+	if parsed := gjson.Parse(list); parsed.IsArray() {
+		parsed.ForEach(func(_, value gjson.Result) bool {
+			elements = append(elements, value.Raw)
+			return true
+		})
+	}
+	return elements
 }

@@ -1,5 +1,3 @@
-// Package cors lets a page in a browser read the answers that the agent makes itself. Chroma alone decides which
-// origins are allowed, so the package asks Chroma, and remembers the answer for the time in which Chroma is away.
 package cors
 
 import (

@@ -1,13 +1,3 @@
-// Package overlap keeps the requests to one collection apart where Chroma lacks a lock.
-//
-// A single node first reads the IDs that match from SQLite, and then looks each one up in the vector index. A write
-// changes SQLite first, and then the index. No lock covers both steps, so a read can miss an ID that was deleted or
-// added in between. SQLite's WAL mode makes that likely, because a write no longer waits for the running reads.
-// The read can also succeed with a wrong record: Chroma reads the contents last, when the record can be deleted, or no
-// longer match the filter.
-//
-// The first write sets the dimension of a collection. If two such writes run together with different dimensions, Chroma
-// accepts both, and cuts the longer vectors.
 package overlap
 
 import (

@@ -1,18 +1,16 @@
 package search
 
 import (
-	"bufio"
 	"context"
-	"io"
 	"maps"
 	"net/http"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/tidwall/gjson"
+
+	"github.com/function-chroma/function-chroma/agent/proxy/buffer"
 )
 
 // A neighbor is a record of an answer. Its distance is JSON.
@@ -28,26 +26,16 @@ type contents struct {
 
 func readContents(answer string, included []string) (found contents, valid bool) {
 	fields, valid := fieldsOf(answer, "ids", columnEmbeddings, columnDocuments, columnURIs, columnMetadatas, "include")
-	ids := elementsOf(fields["ids"])
+	ids := buffer.Elements(fields["ids"])
 	found = contents{positions: make(map[string]int, len(ids)), columns: map[string][]string{"ids": ids}}
 	for i, id := range ids {
 		found.positions[gjson.Parse(id).Str] = i
 	}
 	for _, column := range included {
-		found.columns[column] = elementsOf(fields[column])
+		found.columns[column] = buffer.Elements(fields[column])
 		valid = valid && len(found.columns[column]) == len(ids)
 	}
 	return found, valid
-}
-
-func elementsOf(list string) (elements []string) {
-	if parsed := gjson.Parse(list); parsed.IsArray() {
-		parsed.ForEach(func(_, value gjson.Result) bool {
-			elements = append(elements, value.Raw)
-			return true
-		})
-	}
-	return elements
 }
 
 // respond with the contents of the neighbors, and with the headers of Chroma, which browsers need.
@@ -81,28 +69,9 @@ func (s *search) respond(ctx context.Context, neighbors [][]neighbor) (*http.Res
 	s.write(neighbors, found, func(piece string) { size += len(piece) })
 	response := *s.last
 	response.Request, response.ContentLength = s.original, int64(size)
-	response.Body = newAnswerBody(func(put func(string)) { s.write(neighbors, found, put) }, s.releaseAnswer)
+	response.Body = buffer.Streamed(func(put func(string)) { s.write(neighbors, found, put) }, s.releaseAnswer)
 	response.Header.Set("Content-Length", strconv.Itoa(size))
 	return &response, nil
-}
-
-// newAnswerBody writes an answer while the client reads it, so that it needs no copy. It then releases the memory of the pieces.
-func newAnswerBody(write func(put func(string)), release func()) io.ReadCloser {
-	body, pipe := io.Pipe()
-	go func() {
-		defer release()
-		stall := time.AfterFunc(longestStall, func() { pipe.CloseWithError(os.ErrDeadlineExceeded) })
-		defer stall.Stop()
-		buffered := bufio.NewWriterSize(pipe, 16<<10)
-		write(func(piece string) {
-			if len(piece) > buffered.Available() {
-				stall.Reset(longestStall)
-			}
-			_, _ = buffered.WriteString(piece) // Flush returns the error.
-		})
-		pipe.CloseWithError(buffered.Flush())
-	}()
-	return body
 }
 
 // write the answer in Chroma's form, piece by piece.
@@ -138,13 +107,4 @@ func (q query) write(neighbors [][]neighbor, found contents, put func(string)) {
 		}
 	}
 	put(`,"include":` + listOf(q.include) + "}")
-}
-
-// floatText has a point, because Python would otherwise read an integer.
-func floatText(value float32) string {
-	text := strconv.FormatFloat(float64(value), 'f', -1, 32)
-	if !strings.Contains(text, ".") {
-		text += ".0"
-	}
-	return text
 }

@@ -7,6 +7,8 @@ import (
 	"slices"
 
 	"github.com/tidwall/gjson"
+
+	"github.com/function-chroma/function-chroma/agent/proxy/nearest"
 )
 
 // compare the vectors of all matches with those of the search. The log has them as bytes. Chroma's JSON takes three times as long,
@@ -16,10 +18,10 @@ func (s *search) compare(ctx context.Context, rows []int64, few int) (*http.Resp
 	if !s.sent.hasConditions() && len(rows) != s.sent.distinctIDs() || min(len(rows), s.results)*len(s.vectors) > mostNeighbors {
 		return nil, errDoubt
 	}
-	ranked := newRanking(s.collection.Parameters.Space, s.vectors, s.results)
+	ranked := nearest.NewRanking(s.collection.Parameters.Space, s.vectors, s.results)
 	var missing []int64
 	for part := range slices.Chunk(rows, max(1, 2000/len(s.vectors))) { // Other searches get the connection between two parts.
-		lacking, err := s.collection.Vectors(ctx, part, ranked.add)
+		lacking, err := s.collection.Vectors(ctx, part, ranked.Add)
 		if missing = append(missing, lacking...); err != nil {
 			return nil, err
 		}
@@ -27,29 +29,29 @@ func (s *search) compare(ctx context.Context, rows []int64, few int) (*http.Resp
 	if len(missing) > few {
 		return nil, errMany
 	}
-	if err := s.fetchVectors(ctx, missing, ranked.add); err != nil {
+	if err := s.fetchVectors(ctx, missing, ranked.Add); err != nil {
 		return nil, err
 	}
-	nearest, valid := ranked.nearest()
+	best, valid := ranked.Nearest()
 	if !valid {
 		return nil, errDoubt
 	}
 	var chosen []int64
-	for _, one := range slices.Concat(nearest...) {
-		chosen = append(chosen, one.row)
+	for _, one := range slices.Concat(best...) {
+		chosen = append(chosen, one.Row)
 	}
 	ids, err := s.collection.IDs(ctx, chosen)
 	if err != nil {
 		return nil, err
 	}
-	neighbors := make([][]neighbor, len(nearest))
-	for i, ofQuery := range nearest {
+	neighbors := make([][]neighbor, len(best))
+	for i, ofQuery := range best {
 		for _, one := range ofQuery {
-			id, exists := ids[one.row]
+			id, exists := ids[one.Row]
 			if !exists {
 				return nil, errStale
 			}
-			neighbors[i] = append(neighbors[i], neighbor{id: id, distance: floatText(one.distance)})
+			neighbors[i] = append(neighbors[i], neighbor{id: id, distance: one.DistanceText()})
 		}
 	}
 	return s.respond(ctx, neighbors)
@@ -74,7 +76,7 @@ func (s *search) fetchVectors(ctx context.Context, rows []int64, visit func(row 
 			rowOf[id] = row
 		}
 		returned := gjson.Get(answer, "ids").Array()
-		valid := eachVector(gjson.Get(answer, columnEmbeddings).Raw, s.collection.Dimension, func(vector []float32, _ string) {
+		valid := nearest.EachVector(gjson.Get(answer, columnEmbeddings).Raw, s.collection.Dimension, func(vector []float32, _ string) {
 			if len(returned) > 0 {
 				visit(rowOf[returned[0].Str], vector)
 				returned = returned[1:]

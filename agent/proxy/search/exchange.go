@@ -5,13 +5,7 @@ import (
 	"errors"
 	"io"
 	"net/http"
-	"path"
 	"strings"
-	"sync"
-	"time"
-	"unsafe"
-
-	"golang.org/x/sync/semaphore"
 
 	"github.com/function-chroma/function-chroma/agent/proxy/buffer"
 	"github.com/function-chroma/function-chroma/agent/volume/matching"
@@ -24,41 +18,8 @@ var errDoubt = errors.New("only Chroma can answer this request")
 // A brokenError is that of a connection to Chroma. The filter may have crashed the server, so it is not sent again.
 type brokenError struct{ error }
 
-const (
-	// The limits of the memory for the neighbors of all running searches, and for all answers.
-	mostOfNeighbors, mostOfAnswers = 24 << 20, 32 << 20
-	// largestUnbudgeted needs no share of them, so no other client can keep it waiting. Its connection already uses more memory.
-	largestUnbudgeted = buffer.LargestPart
-	// longestWait for a share is longer than the longestStall, after which the agent ends an answer that its client has stopped reading.
-	longestWait, longestStall = 30 * time.Second, 20 * time.Second
-)
-
-// memory limits the bytes of large items.
-type memory struct {
-	free *semaphore.Weighted
-	most int64
-}
-
-func newMemory(most int64) memory {
-	most = buffer.Scaled(most)
-	return memory{free: semaphore.NewWeighted(most), most: most}
-}
-
-// take some bytes. A second release does nothing.
-func (m memory) take(ctx context.Context, size int64) (release func(), isTaken bool) {
-	if size < 0 || size > m.most {
-		return func() {}, false
-	}
-	if size <= largestUnbudgeted {
-		return func() {}, true
-	}
-	ctx, cancel := context.WithTimeout(ctx, longestWait)
-	defer cancel()
-	if m.free.Acquire(ctx, size) != nil {
-		return func() {}, false
-	}
-	return sync.OnceFunc(func() { m.free.Release(size) }), true
-}
+// The limits of the memory for the neighbors of all running searches, and for all answers.
+const mostOfNeighbors, mostOfAnswers = 24 << 20, 32 << 20
 
 // An exchange is the work on one request.
 type exchange struct {
@@ -89,7 +50,7 @@ func (x *exchange) release() {
 // holdAnswer takes memory for another answer.
 func (x *exchange) holdAnswer(ctx context.Context, size int64) (isTaken bool) {
 	x.release()
-	x.releaseAnswer, isTaken = x.answers.take(ctx, size)
+	x.releaseAnswer, isTaken = x.answers.Take(ctx, size)
 	return isTaken
 }
 
@@ -108,7 +69,7 @@ func (x *exchange) forward() (*http.Response, error) {
 	if x.sent.hasConditions() {
 		text = x.correctBody(text)
 	}
-	return x.next.RoundTrip(x.with(text)) //nolint:wrapcheck // The caller looks at it.
+	return x.next.RoundTrip(buffer.WithText(x.original, text)) //nolint:wrapcheck // The caller looks at it.
 }
 
 func (x *exchange) correctBody(body string) string {
@@ -127,15 +88,6 @@ func (x *exchange) checkOnlyConditions(ids int) string {
 		return x.correctedConditions()
 	}
 	return x.sent.conditions(`{"$or":[{"$and":[]},`, `]}`)
-}
-
-// with returns the client's request with another body, which may be sent twice.
-func (x *exchange) with(body string) *http.Request {
-	request := x.original.Clone(x.original.Context())
-	request.Header.Del("Expect") // The client has its 100 Continue already.
-	request.GetBody = func() (io.ReadCloser, error) { return io.NopCloser(strings.NewReader(body)), nil }
-	request.Body, request.ContentLength, request.TransferEncoding = io.NopCloser(strings.NewReader(body)), int64(len(body)), nil
-	return request
 }
 
 // streaming returns a request with a body of unknown length.
@@ -162,9 +114,7 @@ func (l lazyReader) Read(part []byte) (int, error) {
 
 // post a get or a query to the same collection, with the headers of the client, and return the answer.
 func (x *exchange) post(ctx context.Context, operation, body string) (string, error) {
-	request := x.with(body) //nolint:contextcheck // It has the context of the client.
-	request.URL.Path, request.URL.RawPath = strings.TrimSuffix(request.URL.Path, path.Base(request.URL.Path))+operation, ""
-	request.Header.Del("Accept-Encoding")
+	request := buffer.Sibling(x.original, http.MethodPost, operation, body)
 	x.release()
 	response, err := x.next.RoundTrip(request)
 	if err != nil {
@@ -178,12 +128,5 @@ func (x *exchange) post(ctx context.Context, operation, body string) (string, er
 		return "", errDoubt
 	}
 	x.last = response
-	return readText(response.Body, response.ContentLength)
-}
-
-// readText of a known size without a second copy. The garbage collector would otherwise double the time of a search.
-func readText(from io.Reader, size int64) (string, error) {
-	text := make([]byte, size)
-	_, err := io.ReadFull(from, text)
-	return unsafe.String(unsafe.SliceData(text), len(text)), err //nolint:gosec // Nothing changes the bytes.
+	return buffer.ReadText(response.Body, response.ContentLength)
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"github.com/function-chroma/function-chroma/agent/proxy/buffer"
 	"github.com/function-chroma/function-chroma/agent/volume/matching"
 )
 
@@ -56,7 +57,7 @@ func (s *search) nearestRecords(ctx context.Context, vectors []int, depth int) (
 	if err != nil {
 		return nil, nil, err
 	}
-	ids, distances = elementsOf(gjson.Get(answer, "ids").Raw), elementsOf(gjson.Get(answer, columnDistances).Raw)
+	ids, distances = buffer.Elements(gjson.Get(answer, "ids").Raw), buffer.Elements(gjson.Get(answer, columnDistances).Raw)
 	if len(ids) != len(vectors) || len(distances) != len(vectors) {
 		return nil, nil, errDoubt
 	}
@@ -65,7 +66,7 @@ func (s *search) nearestRecords(ctx context.Context, vectors []int, depth int) (
 
 // firstMatches among the nearest records of one vector. It tests as many at a time as should give the missing ones.
 func (s *search) firstMatches(ctx context.Context, idList, distanceList string, share float64) (found []neighbor, _ error) {
-	ids, distances := elementsOf(idList), elementsOf(distanceList)
+	ids, distances := buffer.Elements(idList), buffer.Elements(distanceList)
 	if len(ids) != len(distances) {
 		return nil, errDoubt
 	}

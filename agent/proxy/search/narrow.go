@@ -11,6 +11,8 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+
+	"github.com/function-chroma/function-chroma/agent/proxy/buffer"
 )
 
 // get sends Chroma the IDs of the matches, because it would read the whole collection to find them.
@@ -18,7 +20,7 @@ func (x *exchange) get() (*http.Response, error) {
 	defer x.release()
 	ids, err := x.fewIDs(x.original.Context())
 	if err == nil {
-		response, err := x.next.RoundTrip(x.with(x.sent.replacing(ids, x.checkOnlyConditions(len(ids)))))
+		response, err := x.next.RoundTrip(buffer.WithText(x.original, x.sent.replacing(ids, x.checkOnlyConditions(len(ids)))))
 		if err != nil || !isRefusal(response) {
 			return response, err //nolint:wrapcheck // The caller looks at it.
 		}
@@ -33,8 +35,8 @@ func (x *exchange) get() (*http.Response, error) {
 func (x *exchange) delete() (*http.Response, error) {
 	var isNarrowed atomic.Bool
 	body := sync.OnceValues(func() (io.Reader, error) {
-		start, err := io.ReadAll(io.LimitReader(x.original.Body, largestUnbudgeted))
-		if err != nil || len(start) == largestUnbudgeted {
+		start, err := io.ReadAll(io.LimitReader(x.original.Body, buffer.LargestPart))
+		if err != nil || len(start) == buffer.LargestPart {
 			return x.Corrected(io.MultiReader(bytes.NewReader(start), x.original.Body)), err
 		}
 		x.sent = split(string(start), Delete)

@@ -70,7 +70,7 @@ func (s *search) answer(ctx context.Context) (*http.Response, error) {
 	if s.releaseNeighbors == nil {
 		const bytesOfNeighbor = 300
 		count := min(s.results, c.Records, mostIDs) * len(s.vectors)
-		if s.releaseNeighbors, valid = s.neighbors.take(ctx, int64(min(count, mostNeighbors))*bytesOfNeighbor); !valid {
+		if s.releaseNeighbors, valid = s.neighbors.Take(ctx, int64(min(count, mostNeighbors))*bytesOfNeighbor); !valid {
 			return nil, errDoubt
 		}
 	}

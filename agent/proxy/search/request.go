@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/tidwall/gjson"
+
+	"github.com/function-chroma/function-chroma/agent/proxy/nearest"
 )
 
 // The columns of an answer, in Chroma's order.
@@ -172,7 +174,7 @@ func (r request) query(dimension int) (q query, valid bool) {
 			return q, false
 		}
 	}
-	valid = eachVector(r.fields["query_embeddings"], dimension, func(vector []float32, text string) {
+	valid = nearest.EachVector(r.fields["query_embeddings"], dimension, func(vector []float32, text string) {
 		q.vectors, q.texts = append(q.vectors, slices.Clone(vector)), append(q.texts, text)
 	})
 	return q, valid && len(q.vectors) > 0 && q.results > 0 && q.results <= math.MaxInt32

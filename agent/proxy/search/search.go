@@ -1,10 +1,3 @@
-// Package search makes the filters of a single node right and fast. docs/development/proxy.md has the design.
-//
-// Chroma gets each filter in a form that it answers rightly. With few matches, the agent finds them in the database, and
-// compares their vectors. With many, it asks Chroma for the nearest records, and tests them. The contents always come from Chroma.
-// In any doubt, Chroma gets the request, so each error is its own.
-//
-// The transport must lie behind package overlap, which repeats a read if one of its records changes between these steps.
 package search
 
 import (
@@ -13,6 +6,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/function-chroma/function-chroma/agent/proxy/buffer"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/matching"
 	"github.com/function-chroma/function-chroma/internal/filter"
@@ -46,7 +40,7 @@ type Searcher struct {
 	volume *matching.Volume
 	// fast is false if the agent should only correct the answers.
 	fast               bool
-	neighbors, answers memory
+	neighbors, answers buffer.Memory
 }
 
 // New returns a Searcher. If fast is false, it only corrects wrong answers.
@@ -56,7 +50,7 @@ func New(volume *matching.Volume, fast bool) *Searcher {
 			Name: "chroma_filtered_searches_total",
 			Help: "Number of searches with a filter, by who has answered: agent or server.",
 		}, []string{"by"}),
-		volume: volume, fast: fast, neighbors: newMemory(mostOfNeighbors), answers: newMemory(mostOfAnswers),
+		volume: volume, fast: fast, neighbors: buffer.NewMemory(mostOfNeighbors), answers: buffer.NewMemory(mostOfAnswers),
 	}
 	s.WithLabelValues("agent")
 	s.WithLabelValues("server")
@@ -82,9 +76,9 @@ func (t Transport) Watch(read *http.Request) (hasChanged func(ids string) bool) 
 	if use.Kind != Query && use.Kind != Get {
 		return nil
 	}
-	if use.Kind == Get && read.ContentLength <= largestUnbudgeted {
+	if use.Kind == Get && read.ContentLength <= buffer.LargestPart {
 		body, _ := read.GetBody() // It is in memory.
-		if text, _ := readText(body, read.ContentLength); split(text, Get).fields["include"] == "[]" {
+		if text, _ := buffer.ReadText(body, read.ContentLength); split(text, Get).fields["include"] == "[]" {
 			return nil // The IDs alone come from one statement.
 		}
 	}
@@ -115,10 +109,10 @@ func (t Transport) RoundTrip(original *http.Request) (*http.Response, error) {
 
 // read serves a get or a query. It copies a large body only if the caller has it in memory, whose budget then limits the copies too.
 func (x *exchange) read() (*http.Response, error) {
-	if size := x.original.ContentLength; size < 0 || size > largestUnbudgeted && x.original.GetBody == nil {
+	if size := x.original.ContentLength; size < 0 || size > buffer.LargestPart && x.original.GetBody == nil {
 		return x.next.RoundTrip(streaming(x.original, x.Corrected(x.original.Body))) //nolint:wrapcheck // The caller looks at it.
 	}
-	text, err := readText(x.original.Body, x.original.ContentLength)
+	text, err := buffer.ReadText(x.original.Body, x.original.ContentLength)
 	if err != nil {
 		return nil, err
 	}

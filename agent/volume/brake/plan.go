@@ -14,7 +14,11 @@ func margin(disk filesystem.Space) float64 { return reserve(disk) / marginParts 
 
 // unclaimed is the space that is still free after the next checkpoint. A checkpoint copies new pages into the database
 // before the WAL can shrink, so they briefly take their space twice.
-func unclaimed(disk filesystem.Space) float64 { return max(0, disk.Free-disk.NewPages) }
+// The space that the kubelet needs does not count, except for a little that keeps deletions possible.
+func unclaimed(disk filesystem.Space) float64 {
+	free := max(0, disk.Free-disk.NewPages)
+	return max(free-disk.Withheld, min(free, margin(disk)/2))
+}
 
 // Room returns the bytes that additions may still take, given those that the indexes have yet to save. It can be
 // negative. The free pages of the database count, but an index cannot use them, and must not take more of the reserve

@@ -60,7 +60,7 @@ func Run(ctx context.Context, db *sqlite.Stopped, e Erasure, host state.Host, ke
 	if err := errors.Join(err, failed); err != nil {
 		return e.Result(v1alpha1.CompactFailed, err.Error())
 	}
-	if float64(needed) > disk.Free {
+	if float64(needed) > disk.Usable() {
 		result := e.Result(v1alpha1.CompactNoSpace, "")
 		result.Needed = needed
 		return result

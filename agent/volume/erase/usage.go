@@ -29,6 +29,8 @@ type Usage struct {
 	Memory int64
 	// Largest collections by their memory.
 	Largest []report.Collection
+	// each has the size of every collection.
+	each []collectionUsage
 }
 
 // ReadUsage from counts and from samples of the log, which can have gigabytes.
@@ -74,6 +76,7 @@ func (u *Usage) addIndex(c *chromadb.Collection, records, file int64) {
 	// Links beyond the default count as a part of the vector.
 	memory := sizing.IndexMemory(1, loaded, loaded*(element-sizing.LinkMemory))
 	u.Memory += memory
+	u.each = append(u.each, collectionUsage{Collection: c, records: records, memory: memory, index: stored * (element + chromadb.ElementOverhead)})
 	u.Largest = append(u.Largest,
 		report.Collection{Tenant: c.Tenant, Database: c.Database, Name: c.Name, Records: records, Memory: memory})
 	slices.SortStableFunc(u.Largest, func(a, b report.Collection) int { return cmp.Compare(b.Memory, a.Memory) })

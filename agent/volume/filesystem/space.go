@@ -16,6 +16,9 @@ type Space struct {
 	FreePages float64
 	// NewPages of the database that only its WAL has. The next checkpoint takes this much from Free.
 	NewPages float64
+	// Withheld is the part of Free that additions must not take, because the kubelet would evict Pods. Only a disk that is OfNode has it.
+	Withheld float64
+	OfNode   bool
 	// Local disks have the memory that processes share in SQLite's WAL mode. Network file systems do not.
 	Local bool
 }
@@ -29,6 +32,7 @@ func Read(folder string) (Space, error) {
 	// As in df: the server cannot use the space that the file system reserves for root.
 	d := Space{Size: float64(found.Blocks-found.Bfree+found.Bavail) * float64(found.Bsize), Free: float64(found.Bavail) * float64(found.Bsize)}
 	d.Local = isLocal(&found)
+	d.Withheld, d.OfNode = withheldOn(&found)
 	if preallocates(&found) && d.Free < d.Size/2 { // With more room, the search would change nothing.
 		spare := preallocated(folder)
 		// Space that was set aside during the search must not count twice.
@@ -54,8 +58,15 @@ func (d Space) Scarce() bool { return d.Free+d.FreePages < report.LeastFree*d.Si
 // Exhausted says whether the server is about to fail for lack of space.
 func (d Space) Exhausted() bool { return d.Free+d.FreePages < d.Size/20 }
 
+// Usable is the free space that a large file can take without making the kubelet evict Pods.
+func (d Space) Usable() float64 { return max(0, d.Free-d.Withheld) }
+
 // Short says whether the history must give way, so that the volume does not become full.
-func (d Space) Short() bool { return d.Free+d.FreePages < report.FreeWithHistory*d.Size }
+func (d Space) Short() bool {
+	const aboveWithheld = 8 << 30 // It is twice the largest reserve of the brake.
+	usual := report.FreeWithHistory * d.Size
+	return d.Free+d.FreePages < max(usual, d.Withheld+min(usual, aboveWithheld))
+}
 
 // Fits says whether the disk stays free enough with this many more bytes in the log.
 func (d Space) Fits(bytes float64) bool {

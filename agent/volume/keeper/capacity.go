@@ -35,8 +35,8 @@ type Gauge struct {
 	Folder, Name string
 	// Guard of the WAL, which gets its share of the volume.
 	Guard *brake.Guard
-	// Memory returns what the server uses, and its limit. 0: unknown.
-	Memory func() (used, limit int64)
+	// Memory returns what the server uses, its limit, and the Unix time of its last kill for lack of memory. 0: unknown.
+	Memory func() (used, limit, killedAt int64)
 	// State is locked while its file changes.
 	State sync.Locker
 
@@ -51,6 +51,7 @@ type Gauge struct {
 	fullSince                     time.Time
 	unsaved, memory, deletedSpace paced[int64]
 	tables                        paced[brake.Tables]
+	trend                         needs.Trend
 	// deleted is the space that a restart would free, and deletedSince the time of its last change.
 	deleted      int64
 	deletedSince time.Time
@@ -99,10 +100,10 @@ func (g *Gauge) lookFor(ctx context.Context, waiting brake.Demand) (_ brake.Reme
 	}
 	seen := outside{disk: disk, wal: sqlite.StatWAL(g.Folder), paused: g.Guard.IsPausing()}
 	now := needs.Observation{}
-	now.Memory, now.Limit = g.Memory()
+	now.Memory, now.Limit, now.KilledAt = g.Memory()
 	s, err := state.Read(g.Folder)
 	isQuiet := waiting == brake.Demand{} && (seen == g.seen || brake.IsFarFromFull(disk))
-	isNewNeed := s.Needs.Memory == 0 && sizing.NearLimit(now.Memory, now.Limit)
+	isNewNeed := s.Needs.Memory == 0 && sizing.NearLimit(now.Memory, now.Limit) || now.KilledAt > s.Needs.KilledAt || g.isSampleDue(now)
 	if err != nil || isQuiet && !isNewNeed && time.Since(g.looked) < quietInterval {
 		return brake.NoRemedy, err
 	}
@@ -128,11 +129,7 @@ func (g *Gauge) lookFor(ctx context.Context, waiting brake.Demand) (_ brake.Reme
 	}
 	g.hasNoBrake.Store(next.Until.IsZero())
 	writeErr := g.store(ctx, db, at.Stored, next) // A volume on which even this write fails must still be reported.
-	if s.Needs.Memory > 0 {                       // The need lasts although the server has yet to load its indexes.
-		var estimate int64
-		estimate, err = g.memory.get(func() (int64, error) { return needs.MemoryBeyond(ctx, db, now.Limit) })
-		now.Memory = max(now.Memory, estimate)
-	}
+	now.Memory, err = g.expectedMemory(ctx, db, s, now)
 	if err == nil && (now.Full || sizing.NearLimit(now.Memory, now.Limit)) {
 		err = g.findDeleted(ctx, db, s, &now)
 	}
@@ -140,6 +137,29 @@ func (g *Gauge) lookFor(ctx context.Context, waiting brake.Demand) (_ brake.Reme
 		err = g.note(s, now)
 	}
 	return at.Remedy(), errors.Join(writeErr, err)
+}
+
+func (g *Gauge) isSampleDue(now needs.Observation) bool {
+	return g.memory.isDue() && g.trend.IsDue(now.Memory, now.Limit, time.Now())
+}
+
+// expectedMemory is what the server uses, or is about to use.
+func (g *Gauge) expectedMemory(ctx context.Context, db sqlite.Reader, s state.State, now needs.Observation) (int64, error) {
+	isSampleDue := g.isSampleDue(now)
+	if !isSampleDue && s.Needs.Memory == 0 {
+		return now.Memory, nil
+	}
+	estimate, err := g.memory.get(func() (int64, error) { return needs.Memory(ctx, db) })
+	if isSampleDue && err == nil {
+		g.trend = g.trend.With(now.Memory, estimate, time.Now())
+	}
+	switch {
+	case s.Needs.Memory > 0 && estimate > now.Limit: // The need lasts although the server has yet to load its indexes.
+		return max(now.Memory, estimate), err
+	case !sizing.NearLimit(now.Memory, now.Limit) && g.trend.Reaches(now.Memory, now.Limit, time.Now()):
+		return now.Limit, err
+	}
+	return now.Memory, err
 }
 
 // store the next budget, unless it is the stored one.

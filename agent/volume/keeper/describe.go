@@ -79,6 +79,9 @@ func Describe(ctx context.Context, folder string) (found report.Volume, err erro
 	found.LogSize, found.FreePages, found.Largest = u.Log, u.FreePages, u.Largest
 	found.IndexMemory, found.DeletedIndexMemory = u.Memory+left.Memory, left.Memory
 	found.Settings = describeSettings(ctx, v)
+	if found.Tenants, err = u.Tenants(ctx, v); err != nil {
+		return found, err
+	}
 	if unsaved, err := brake.Unsaved(ctx, v); err == nil && s.MayAddTables() { // Data of Chroma 0.4 has other columns.
 		disk.FreePages = float64(u.FreePages)
 		found.Room = new(max(0, brake.Room(disk, unsaved)))

@@ -1,5 +1,3 @@
-// Package keeper works on a volume while the server runs. It keeps and compacts the log, notices a stalled or restarted
-// server, and describes the data. It never writes a vector index.
 package keeper
 
 import (

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/deleted"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/internal/report"
 )
@@ -28,13 +29,27 @@ type Period struct {
 	Since, Until time.Time
 	// Interval is at least a second. Intervals begin at multiples of it since 1970.
 	Interval time.Duration
-	// Collection is a name. Empty: all collections.
-	Collection string
+	// Tenant and Collection are names. Empty: all of them.
+	Tenant, Collection string
 	// Progress is called often, with the number of collections. It can be nil.
 	Progress func(done, total int)
 }
 
-func countWrites(ctx context.Context, db sqlite.Reader, c *chromadb.Collection, p Period, found func(report.Activity) error) error {
+func (p Period) has(c *chromadb.Collection) bool {
+	return (p.Tenant == "" || p.Tenant == c.Tenant) && (p.Collection == "" || p.Collection == c.Name)
+}
+
+func (p Period) includes(at time.Time) bool {
+	return !at.Before(p.Since) && (p.Until.IsZero() || !at.After(p.Until))
+}
+
+// rowAt returns an empty row for the interval with a time.
+func (p Period) rowAt(c *chromadb.Collection, at time.Time) *report.Activity {
+	begin := at.Unix() - at.Unix()%max(1, int64(p.Interval/time.Second))
+	return &report.Activity{Tenant: c.Tenant, Database: c.Database, Collection: c.Name, Begin: time.Unix(begin, 0).UTC(), First: at, Last: at}
+}
+
+func countLiving(ctx context.Context, db sqlite.Reader, c *chromadb.Collection, p Period, found func(report.Activity) error) error {
 	merged, newest := int64(0), int64(0)
 	if err := db.Each(ctx, func(row sqlite.Scanner) error { return row.Scan(&merged, &newest) }, `SELECT
 		coalesce((SELECT merged FROM function_chroma_collections WHERE id = ?), 0),
@@ -42,6 +57,27 @@ func countWrites(ctx context.Context, db sqlite.Reader, c *chromadb.Collection, 
 	); err != nil || newest < p.Since.Unix() {
 		return err
 	}
+	_, err := countWrites(ctx, db, c, merged, p, found)
+	return err
+}
+
+// countDropped counts the writes of a deleted collection, and ends with the row of its deletion.
+func countDropped(ctx context.Context, db sqlite.Reader, c *deleted.Dropped, p Period, found func(report.Activity) error) (err error) {
+	end := p.rowAt(&c.Collection, c.At)
+	end.Drop, end.Forgotten = c.Drop, !c.Whole
+	if c.Whole {
+		end.Deleted, err = countWrites(ctx, db, &c.Collection, c.Merged, p, found)
+	}
+	if err != nil || !p.includes(c.At) {
+		return err
+	}
+	return found(*end)
+}
+
+// countWrites after the merged entry, and return the number of records after the last write.
+func countWrites(
+	ctx context.Context, db sqlite.Reader, c *chromadb.Collection, merged int64, p Period, found func(report.Activity) error,
+) (records int64, err error) {
 	length, intervals := max(1, int64(p.Interval/time.Second)), map[int64]*report.Activity{}
 	if err := chromadb.EachRecord(ctx, db, c, func(_ string, changes []chromadb.Change) error {
 		exists := false
@@ -50,27 +86,30 @@ func countWrites(ctx context.Context, db sqlite.Reader, c *chromadb.Collection, 
 				continue
 			}
 			at := time.Unix(one.Written, 0).UTC()
-			if begin := one.Written - one.Written%length; one.Number > merged && one.Written >= p.Since.Unix() && (p.Until.IsZero() || !at.After(p.Until)) {
+			if begin := one.Written - one.Written%length; one.Number > merged && p.includes(at) {
 				if intervals[begin] == nil {
-					intervals[begin] = &report.Activity{Tenant: c.Tenant, Database: c.Database, Collection: c.Name, Begin: time.Unix(begin, 0).UTC(), First: at}
+					intervals[begin] = p.rowAt(c, at)
 				}
 				count(intervals[begin], at, exists, one.Operation)
 			}
 			exists = one.Operation != chromadb.OpDelete
+		}
+		if exists {
+			records++
 		}
 		if len(intervals) > mostIntervals {
 			return ErrTooManyIntervals
 		}
 		return nil
 	}); err != nil {
-		return err
+		return 0, err
 	}
 	for _, begin := range slices.Sorted(maps.Keys(intervals)) {
 		if err := found(*intervals[begin]); err != nil {
-			return err
+			return 0, err
 		}
 	}
-	return nil
+	return records, nil
 }
 
 // count a write that took effect.
@@ -96,13 +135,18 @@ func CountWrites(ctx context.Context, db sqlite.Reader, since time.Time, p Perio
 	if p.Since.Before(since) {
 		p.Since = since
 	}
-	collections, err := chromadb.Positions(ctx, db)
-	for i := range collections {
+	// In this order, a collection that is deleted meanwhile is not counted twice.
+	dropped, droppedErr := deleted.Since(ctx, db, p.Since)
+	living, err := chromadb.Positions(ctx, db)
+	err = errors.Join(err, droppedErr)
+	for i := 0; i < len(living)+len(dropped) && err == nil; i++ {
 		if p.Progress != nil {
-			p.Progress(i, len(collections))
+			p.Progress(i, len(living)+len(dropped))
 		}
-		if err == nil && (p.Collection == "" || p.Collection == collections[i].Name) {
-			err = countWrites(ctx, db, &collections[i], p, found)
+		if i < len(living) && p.has(&living[i]) {
+			err = countLiving(ctx, db, &living[i], p, found)
+		} else if i >= len(living) && p.has(&dropped[i-len(living)].Collection) {
+			err = countDropped(ctx, db, &dropped[i-len(living)], p, found)
 		}
 	}
 	return err

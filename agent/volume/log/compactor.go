@@ -1,4 +1,3 @@
-// Package log compacts the log of writes, completes its entries, and goes back in time with it.
 package log
 
 import (

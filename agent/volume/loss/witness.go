@@ -1,5 +1,3 @@
-// Package loss notices that a volume loses its database beneath a running Pod. The kubelet can then restart only the
-// server's container, and that server creates a new database, which must not pass for the data.
 package loss
 
 import (

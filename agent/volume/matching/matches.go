@@ -96,7 +96,7 @@ func evaluate(ctx context.Context, db sqlite.Reader, f filter.Filter, rows []int
 			table = tableOfLists
 		case filter.Document:
 			key = chromadb.KeyDocument
-		case filter.Metadata:
+		case filter.Metadata, filter.Answered: // Only distributed Chroma answers conditions.
 		}
 		wanted := make([]int64, len(records))
 		for i, record := range records {

@@ -10,8 +10,17 @@ import (
 )
 
 // MemoryBeyond a limit estimates what the server needs when it has loaded the indexes. It is 0 within the limit,
-// because it can be twice the real use. It is quick, because it counts only the records whose index is missing.
+// because it can be twice the real use.
 func MemoryBeyond(ctx context.Context, db sqlite.Reader, limit int64) (int64, error) {
+	total, err := Memory(ctx, db)
+	if total <= limit {
+		return 0, err
+	}
+	return total, err
+}
+
+// Memory estimates what the server needs when it has loaded the indexes. It is quick, because it counts only the records whose index is missing.
+func Memory(ctx context.Context, db sqlite.Reader) (int64, error) {
 	total := int64(sizing.ServerMemory)
 	collections, err := chromadb.Collections(ctx, db)
 	for i := 0; i < len(collections) && err == nil; i++ {
@@ -23,9 +32,6 @@ func MemoryBeyond(ctx context.Context, db sqlite.Reader, limit int64) (int64, er
 		if c.Dimension > 0 {
 			total += sizing.IndexMemory(1, stored, stored*int64(c.Parameters.ElementSize()-sizing.LinkMemory))
 		}
-	}
-	if total <= limit {
-		return 0, err
 	}
 	return total, err
 }

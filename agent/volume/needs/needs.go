@@ -20,6 +20,8 @@ type Observation struct {
 	Memory, Limit int64
 	// DeletedMemory and DeletedSpace are what a restart would free.
 	DeletedMemory, DeletedSpace int64
+	// KilledAt is the Unix time of the last kill for lack of memory. 0: the agent has seen none.
+	KilledAt int64
 }
 
 // Next returns the needs after an observation. Each change restarts a container to report it, so a need stays until it
@@ -32,12 +34,12 @@ func Next(last v1alpha1.Needs, now Observation) v1alpha1.Needs {
 	isSameVolume := size <= last.FileSystem+last.FileSystem/50
 	switch {
 	case (free < now.Disk.Size/3 || now.Full) && !isSameVolume:
-		next.Size, next.FileSystem = 2*size, size
+		next.Size, next.FileSystem, next.NodeDisk = 2*size, size, now.Disk.OfNode
 	case last.IndexLacksRoom:
 	case free > now.Disk.Size*0.45 && isSameVolume, !isSameVolume && size < last.Size/4*3:
-		next.Size, next.FileSystem = 0, 0
+		next.Size, next.FileSystem, next.NodeDisk = 0, 0, false
 	}
-	next.Full = now.Full
+	next.Full, next.KilledAt = now.Full, max(last.KilledAt, now.KilledAt)
 	next.RestartBuildsIndex = last.RestartBuildsIndex || last.IndexLacksRoom && !isSameVolume
 	next.RestartFreesSpace = now.Full && (last.RestartFreesSpace || now.DeletedSpace > size/20)
 	switch {

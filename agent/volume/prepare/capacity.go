@@ -37,7 +37,7 @@ func prepareCapacity(
 		Disk: disk, Unsaved: unsaved, Full: full, Memory: memory, Limit: options.MemoryLimit,
 	})
 	if lacking > 0 || float64(unsaved) > disk.Free { // The server itself creates small indexes, even for a read.
-		found.IndexLacksRoom, found.FileSystem = true, int64(disk.Size)
+		found.IndexLacksRoom, found.FileSystem, found.NodeDisk = true, int64(disk.Size), disk.OfNode
 		found.Size = 2 * max(found.FileSystem, int64(disk.Size-disk.Free)+lacking+unsaved)
 	}
 	if starts == 0 || budget.Until.IsZero() { // Chroma 0.x lacks a table that the brake needs.

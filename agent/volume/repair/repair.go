@@ -1,4 +1,3 @@
-// Package repair checks the indexes and the log of a stopped server, completes the log, and builds damaged indexes again.
 package repair
 
 import (

@@ -1,7 +1,3 @@
-// Package sqlite has the two handles of the server's database: Stopped, while no server uses it, and Running, beside a server.
-//
-// Code takes the least that it needs: a Reader, a Writer or a *Stopped. A *Running is only a Reader, and lends a Writer while it has the locks
-// that make a write safe.
 package sqlite
 
 import (

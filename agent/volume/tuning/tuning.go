@@ -1,5 +1,3 @@
-// Package tuning gives Chroma's database the indexes that it lacks, and parks its unused full-text index. No answer changes, because each
-// statement has its own order.
 package tuning
 
 import (

@@ -3,15 +3,20 @@ package v1alpha1
 import corev1 "k8s.io/api/core/v1"
 
 // A Profile chooses the settings of all components.
-// +kubebuilder:validation:Enum=Production
+// +kubebuilder:validation:Enum=Production;Chart
 type Profile string
 
-// ProfileProduction replaces the settings of Chroma's developers.
-const ProfileProduction Profile = "Production"
+// The profiles.
+const (
+	// ProfileProduction is the default.
+	ProfileProduction Profile = "Production"
+	// ProfileChart has the objects of ChromaDB.Operator, with the settings of Chroma's developers.
+	ProfileChart Profile = "Chart"
+)
 
 // Distributed describes a distributed Chroma.
 //
-// +kubebuilder:validation:XValidation:rule=`has(self.profile) || !has(self.frontend) || !has(self.frontend.maxConcurrentRequests)`,message="maxConcurrentRequests needs a profile: set distributed.profile: Production",fieldPath=`.frontend.maxConcurrentRequests`,reason=FieldValueForbidden
+// +kubebuilder:validation:XValidation:rule=`!has(self.profile) || self.profile != 'Chart' || !has(self.frontend) || !has(self.frontend.maxConcurrentRequests)`,message="maxConcurrentRequests has no effect with the profile Chart: remove one of them",fieldPath=`.frontend.maxConcurrentRequests`,reason=FieldValueForbidden
 type Distributed struct {
 	// Version is a commit of Chroma: at least the first 7 characters of its hash. Put it in quotes, because YAML reads a version like
 	// 1234567 or 12e4567 as a number.
@@ -19,8 +24,9 @@ type Distributed struct {
 	// +kubebuilder:validation:XValidation:rule=`self.matches(r'^[0-9a-f]{7,40}$')`,message="version must be a commit of Chroma: the first 7 to 40 hexadecimal characters of its hash, like 52ce844"
 	Version string `json:"version"`
 
-	// Profile Production closes the ports of the components, deletes old logs from the bucket, sizes the caches, and runs the Pods at the
-	// Pod Security level restricted. Without it, the objects are those of Chroma's chart for developers. A change restarts all components.
+	// Profile Production is the default. It closes the ports of the components, makes filters right, deletes old logs from the bucket,
+	// sizes the caches, and runs the Pods at the Pod Security level restricted. With Chart, the objects are those of ChromaDB.Operator,
+	// which have none of that. A change restarts the components whose Pods it changes.
 	// +optional
 	Profile Profile `json:"profile,omitempty"`
 
@@ -158,7 +164,7 @@ type Frontend struct {
 	// +optional
 	AllowReset bool `json:"allowReset,omitempty"`
 	// MaxConcurrentRequests is how many reads, and how many writes, each frontend accepts for one collection at a time. Further ones get
-	// the status 429. It needs the profile Production. Default: 256.
+	// the status 429. It does not work with the profile Chart. Default: 256.
 	// +optional
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=100000

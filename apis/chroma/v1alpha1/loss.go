@@ -17,7 +17,7 @@ type BackupLoss struct {
 	// At is the second to restore, if the steps of that backup also have the deletion. Not set: restore the whole backup.
 	// +optional
 	At *metav1.Time `json:"at,omitempty"`
-	// Agent of Vald that has lost its index, if that is a cause.
+	// Agent of Vald that has lost its index, if that is a cause. Commas separate several.
 	// +optional
 	Agent string `json:"agent,omitempty"`
 }

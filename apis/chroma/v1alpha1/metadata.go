@@ -102,6 +102,8 @@ const (
 const (
 	// LabelChroma names the Chroma an object belongs to.
 	LabelChroma = Group + "/chroma"
+	// LabelTemporary marks the Chroma that restore --at creates for a copy, and the Job that limits its life.
+	LabelTemporary = Group + "/temporary"
 	// LabelManagedBy with ManagedByOperator marks PVCs, like those of the original operator.
 	LabelManagedBy    = "app.kubernetes.io/managed-by"
 	ManagedByOperator = "chroma-operator"

@@ -69,11 +69,11 @@ func TestTelemetry(t *testing.T) {
 		"TLS":      {reason: "Chroma ignores the scheme, and sends plain text.", spec: spec + `"https://otel:4317"}`, want: "without TLS"},
 		"NoScheme": {reason: "Chroma starts, and sends nothing.", spec: spec + `"otel:4317"}`, want: url},
 		"NoHost":   {reason: "Chroma panics at the start.", spec: spec + `"http://"}`, want: url},
-		"Distributed": {
+		"Chart": {
 			reason: "Its components have an address in the chart.",
-			spec:   distributed("") + "telemetry: {otlpEndpoint: \"http://otel\"}", want: "telemetry needs a profile",
+			spec:   distributed("profile: Chart") + "telemetry: {otlpEndpoint: \"http://otel\"}", want: "telemetry",
 		},
-		"Profile": {reason: "It replaces that address.", spec: distributed("profile: Production") + "telemetry: {otlpEndpoint: \"http://otel\"}"},
+		"Distributed": {reason: "The default profile replaces that address.", spec: distributed("") + "telemetry: {otlpEndpoint: \"http://otel\"}"},
 	})
 }
 

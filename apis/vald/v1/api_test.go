@@ -90,11 +90,10 @@ func TestAPISetsDefaults(t *testing.T) {
 	want := map[string]any{
 		"defaults": map[string]any{},
 		"agent": map[string]any{"ngt": map[string]any{
-			"dimension": int64(128), "distanceType": "l2", "objectType": "float", "creationEdgeSize": int64(20), "searchEdgeSize": int64(10),
+			"dimension": int64(128), "distanceType": "l2", "objectType": "float",
 		}},
 		"indexer": map[string]any{
-			"manager": true, "concurrency": int64(1), "indexDuration": "1h", "saveDuration": "1h",
-			"indexSchedule": "* * * * *", "saveSchedule": "0 */3 * * *", "indexSuspend": false, "saveSuspend": false,
+			"manager": true, "concurrency": int64(1), "indexSchedule": "* * * * *", "indexSuspend": false, "saveSuspend": false,
 		},
 		"gateway":    map[string]any{"indexReplica": int64(1)},
 		"discoverer": map[string]any{"kind": "DaemonSet"},
@@ -205,6 +204,9 @@ func change(t *testing.T, object any, path []string, value any) {
 	}
 	members := object.(map[string]any)
 	if len(path) > 1 {
+		if members[path[0]] == nil {
+			members[path[0]] = map[string]any{}
+		}
 		change(t, members[path[0]], path[1:], value)
 		return
 	}

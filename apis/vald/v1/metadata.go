@@ -22,10 +22,16 @@ const (
 	AnnotationDistanceType = Group + "/distance-type"
 	// AnnotationObjectType is the type of the elements of the stored vectors.
 	AnnotationObjectType = Group + "/object-type"
+	// AnnotationCreationEdgeSize is the creationEdgeSize of the stored index.
+	AnnotationCreationEdgeSize = Group + "/creation-edge-size"
+	// AnnotationSearchEdgeSize is the searchEdgeSize of the stored index.
+	AnnotationSearchEdgeSize = Group + "/search-edge-size"
 )
 
 // Annotations that the function writes on a ValdRelease.
 const (
+	// AnnotationDefaults "Safe" marks a Vald that was new. Its PVCs get it too. A Vald without it has the defaults of the Vald Operator.
+	AnnotationDefaults = Group + "/defaults"
 	// AnnotationUninstallingSince is the time at which the function disabled all components, before it deletes the ValdRelease.
 	AnnotationUninstallingSince = Group + "/uninstalling-since"
 )
@@ -50,6 +56,9 @@ const (
 	LabelType      = "type"
 	LabelRole      = "role"
 )
+
+// DiscovererRole is the ClusterRole that lets a discoverer read Nodes, Pods and their metrics.
+const DiscovererRole = "function-chroma:vald-discoverer"
 
 // Pool types: the keys of nodePools, and the values of LabelType on nodes.
 const (

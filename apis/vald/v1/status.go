@@ -39,7 +39,7 @@ type ValdOperatorReleaseStatus struct {
 	// +optional
 	SpecHash string `json:"specHash,omitempty"`
 
-	// Clusters of all entries, active or not, in the order of the spec.
+	// Clusters of all entries, active or not, in the order of the spec. A removed cluster stays while the deletion of its Vald is held.
 	// +optional
 	// +listType=atomic
 	Clusters []ClusterStatus `json:"clusters,omitempty"`
@@ -161,7 +161,24 @@ type ClusterStatus struct {
 	// HeldChange is the id of a change that the function holds, for the annotation vald.vdaas.org/allow-change.
 	// +optional
 	HeldChange string `json:"heldChange,omitempty"`
+	// Defaults is Safe for a new Vald, and Operator for one from the Vald Operator or from an earlier release.
+	// +optional
+	Defaults DefaultSet `json:"defaults,omitempty"`
+	// Network says who can connect to the gateway.
+	// +optional
+	Network *chroma.NetworkStatus `json:"network,omitempty"`
 }
+
+// A DefaultSet has the values of a Vald that nobody has chosen. A Vald keeps its set, because other values could restart and empty it.
+type DefaultSet string
+
+// The sets.
+const (
+	// DefaultsSafe are those of a new Vald.
+	DefaultsSafe DefaultSet = "Safe"
+	// DefaultsOperator are those of the Vald Operator.
+	DefaultsOperator DefaultSet = "Operator"
+)
 
 // Index has the settings that the stored vectors depend on.
 type Index struct {

@@ -186,7 +186,7 @@ type Agent struct {
 	// NGT is the index.
 	NGT NGT `json:"ngt"`
 
-	// PersistentVolume stores the index. Empty: the index is only in memory.
+	// PersistentVolume stores the index. Empty: a new Vald has volumes, and one with the defaults of the Vald Operator has none.
 	// +optional
 	PersistentVolume *PersistentVolume `json:"persistentVolume,omitempty"`
 }
@@ -209,14 +209,12 @@ type NGT struct {
 	// +kubebuilder:validation:Enum=float;float16;uint8
 	ObjectType string `json:"objectType"`
 
-	// CreationEdgeSize is the number of edges that a new node of the graph gets.
+	// CreationEdgeSize is the number of edges that a new node of the graph gets. Default: 50, and 20 with the defaults of the Vald Operator.
 	// +optional
-	// +kubebuilder:default=20
 	CreationEdgeSize int64 `json:"creationEdgeSize"`
 
-	// SearchEdgeSize is the number of edges of a node that a search follows.
+	// SearchEdgeSize is the number of edges of a node that a search follows. Default: 100, and 10 with the defaults of the Vald Operator.
 	// +optional
-	// +kubebuilder:default=10
 	SearchEdgeSize int64 `json:"searchEdgeSize"`
 }
 
@@ -225,7 +223,8 @@ type PersistentVolume struct {
 	// Enabled is true if the agents have volumes.
 	Enabled bool `json:"enabled"`
 
-	// StorageClass of the volumes. Empty: the class in vald.config in the settings of the installation.
+	// StorageClass of the volumes. Empty: the class in vald.config in the settings of the installation, or else the default class of the cluster.
+	// With the defaults of the Vald Operator, that is the class standard.
 	// +optional
 	StorageClass string `json:"storageClass,omitempty"`
 
@@ -251,14 +250,13 @@ type Indexer struct {
 	// +kubebuilder:validation:Minimum=1
 	Concurrency int64 `json:"concurrency"`
 
-	// IndexDuration is the time between two builds. An agent with fewer than 100 new vectors waits up to an hour. Only with manager.
+	// IndexDuration is the time between two builds. Only with manager. Default: 20s, and 1h with the defaults of the Vald Operator.
 	// +optional
-	// +kubebuilder:default="1h"
 	IndexDuration string `json:"indexDuration"`
 
 	// SaveDuration is the time between two saves of the indexed vectors. Only with manager and volumes.
+	// Default: 1m, and 1h with the defaults of the Vald Operator.
 	// +optional
-	// +kubebuilder:default="1h"
 	SaveDuration string `json:"saveDuration"`
 
 	// IndexSchedule of the CronJob that builds the indexes. Only without manager.
@@ -267,8 +265,8 @@ type Indexer struct {
 	IndexSchedule string `json:"indexSchedule"`
 
 	// SaveSchedule of the CronJob that saves the indexes. Only without manager.
+	// Default: every minute, and every three hours with the defaults of the Vald Operator.
 	// +optional
-	// +kubebuilder:default="0 */3 * * *"
 	SaveSchedule string `json:"saveSchedule"`
 
 	// IndexSuspend suspends the CronJob that builds the indexes.
@@ -292,7 +290,8 @@ type Gateway struct {
 	// +kubebuilder:validation:Minimum=1
 	IndexReplica int64 `json:"indexReplica"`
 
-	// ServiceType of the gateway. Empty: the type in vald.config in the settings of the installation.
+	// ServiceType of the gateway. Empty: the type in vald.config in the settings of the installation, or else ClusterIP.
+	// With the defaults of the Vald Operator, that is NodePort.
 	// +optional
 	// +kubebuilder:validation:Enum="";ClusterIP;NodePort;LoadBalancer
 	ServiceType string `json:"serviceType,omitempty"`

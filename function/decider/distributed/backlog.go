@@ -5,19 +5,18 @@ import (
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/decider/distributed/chart"
-	"github.com/function-chroma/function-chroma/function/decider/distributed/profile"
 )
 
 // defaultBacklog is that of the chart's memory limits.
 const defaultBacklog = 16 << 20
 
 // Backlog returns how many bytes of large records a writer lets wait for the compactor in one collection. Only a
-// distributed Chroma with the profile has such a limit.
+// distributed Chroma with the profile Production has such a limit.
 func Backlog(spec v1alpha1.ChromaSpec) int {
-	if spec.Distributed == nil || spec.Distributed.Profile == "" {
+	if spec.Distributed == nil || spec.Distributed.Profile == v1alpha1.ProfileChart {
 		return 0
 	}
-	return cmp.Or(backlogOf(valuesOf(*spec.Distributed)), defaultBacklog)
+	return cmp.Or(valuesOf(*spec.Distributed).Backlog(), defaultBacklog)
 }
 
 // CompactorMemory returns the limit of the compactors in bytes. Zero: there are none, or it is unknown.
@@ -38,20 +37,4 @@ func valuesOf(spec v1alpha1.Distributed) chart.Values {
 
 func memoryOf(values chart.Values, component string) int64 {
 	return new(values.Components[component].Limits).Memory().Value()
-}
-
-func backlogOf(values chart.Values) int {
-	if values.Production == nil {
-		return 0
-	}
-	memory := func(component string) int64 { return memoryOf(values, component) }
-	return int(profile.Backlog(memory(chart.CompactionService), memory(chart.QueryService), memory(chart.LogService)))
-}
-
-// backlog of the gateway. It stays while the function refuses the spec.
-func (f frontDoor) backlog(desired plan) int {
-	if !desired.refused.None() {
-		return f.gateway.RunningBacklog()
-	}
-	return backlogOf(desired.values)
 }

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-	appsv1 "k8s.io/api/apps/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/decider/distributed"
@@ -18,28 +18,24 @@ func TestBacklogFollowsMemory(t *testing.T) {
 	c := running(t, "93652ec")
 	c.Settings.Agent.Image = "agent:1"
 	spec := c.XR.Object["spec"].(map[string]any)
-	spec["gateway"] = map[string]any{}
 	large := map[string]any{"resources": map[string]any{"limits": map[string]any{"memory": "8Gi"}}}
 	for _, step := range []struct {
 		field string
 		value any
-		// want is the limit of the gateway.
+		// want is the limit of the proxy.
 		want    string
 		forCopy int
 	}{
-		{"version", "93652ec", "", 0},
+		{"version", "93652ec", "16777216", 16 << 20},
+		{"profile", "Chart", "", 0},
 		{"profile", "Production", "16777216", 16 << 20},
 		{"compactionService", large, "50331648", 48 << 20},
 		{"version", "0000000", "50331648", 16 << 20},
 	} {
 		spec["distributed"].(map[string]any)[step.field] = step.value
 		c.converge()
-		got := map[string]string{}
-		pod := reconcile.Convert[appsv1.Deployment](c.Resource(v1alpha1.RoleGateway).Object).Spec.Template.Spec
-		for _, variable := range pod.Containers[0].Env {
-			got[variable.Name] = variable.Value
-		}
-		if diff := cmp.Diff(step.want, got["COMPACTOR_BACKLOG"]); diff != "" {
+		got, _, _ := unstructured.NestedString(c.Resource("configmap-rust-frontend-service-config").Object, "data", "backlog")
+		if diff := cmp.Diff(step.want, got); diff != "" {
 			t.Errorf("%s %v: -want, +got:\n%s", step.field, step.value, diff)
 		}
 		if got := distributed.Backlog(*reconcile.Convert[v1alpha1.ChromaSpec](spec)); got != step.forCopy {

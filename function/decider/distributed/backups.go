@@ -26,7 +26,7 @@ func (s system) decideBackups(restored restore.Memory) (feature.Result, backup.A
 	in := feature.Input{State: s.writes, Facts: s.facts(), Previous: feature.Conditions(status.Conditions)[finding.BackupReady]}
 	remembered := backup.Attempts{Complete: status.Backup, Incomplete: status.IncompleteBackup, Failure: status.BackupFailure}
 	server := s.serverForBackups()
-	server.Restoring, server.Restore = restored.HoldsBackups(), restored.Status
+	server.Restoring, server.Restore, server.Alarm = restored.HoldsBackups(), restored.Status, restored.Alarm
 	return s.backups.Decide(in, server, remembered)
 }
 
@@ -49,7 +49,7 @@ func (s system) serverForBackups() backup.Server {
 		server.API = &backup.API{
 			Name: s.Name, Chroma: s.endpoint(), Access: s.servedAccess(),
 			Postgres: s.values.Postgres.URL(), PostgresSecret: s.values.Postgres.Secret,
-			PostgresCA: s.values.Postgres.CASecret, Backlog: backlogOf(s.values),
+			PostgresCA: s.values.Postgres.CASecret, Backlog: s.values.Backlog(),
 			CompactorMemory: memoryOf(s.values, chart.CompactionService),
 		}
 	}

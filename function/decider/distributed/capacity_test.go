@@ -59,15 +59,13 @@ func TestAdviceForBacklogFollowsThePod(t *testing.T) {
 	}{
 		"Killed":      {"Production", "", "compaction-service", `{"compactionService":{"resources":{"limits":{"memory":"8Gi"}}}}`},
 		"OtherKilled": {"Production", "", "query-service", `{"compactionService":{"resources":{"requests":{"cpu":"1"}}}}`},
-		"Throttled":   {"", "", "", `{"compactionService":{"resources":{"limits":{"cpu":"2"}}}}`},
+		"Throttled":   {"Chart", "", "", `{"compactionService":{"resources":{"limits":{"cpu":"2"}}}}`},
 		"NoLimit":     {"Production", "20m", "", `{"compactionService":{"resources":{"requests":{"cpu":"1"}}}}`},
 		"Enough":      {"Production", "1", "", "Slow down the import, or pause it. The backlog then shrinks by itself."},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := running(t, "93652ec")
-			if tc.profile != "" {
-				c.spec()["profile"] = tc.profile
-			}
+			c.spec()["profile"] = tc.profile
 			if tc.cpu != "" {
 				c.spec()[chart.CompactionService] = map[string]any{"resources": map[string]any{"requests": map[string]any{"cpu": tc.cpu}}}
 			}

@@ -85,8 +85,9 @@ func TestFailedCheckKeepsRunningSystem(t *testing.T) {
 	bad := finding.Finding{Reason: finding.Timeout, Detail: "no answer"}
 	c.checks = distributed.Checks{Postgres: bad, ObjectStorage: bad}
 	c.spec()["frontend"] = map[string]any{"replicas": 3}
+	c.pass() // The PodDisruptionBudget comes first.
 	c.pass()
-	if !c.Last.Ready && len(c.Resources()) != 67 {
+	if !c.Last.Ready && len(c.Resources()) != objectsOfNewest+1 {
 		t.Errorf("the system runs on, got ready %t and %d objects", c.Last.Ready, len(c.Resources()))
 	}
 	if got := c.replicas("deployment-rust-frontend-service"); got != 3 {

@@ -61,6 +61,9 @@ func newCluster(t testing.TB, version string) *cluster {
 	return c
 }
 
+// objectsOfNewest is the number of composed objects for the shortest manifest with the version 52ce844.
+const objectsOfNewest = 67
+
 // revised is the revision of a database that a version known here has migrated.
 const revised = "20250101000000"
 

@@ -22,6 +22,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/shared/protocol"
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
 	parts "github.com/function-chroma/function-chroma/function/shared/workload"
+	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
@@ -54,6 +55,7 @@ func observeFrontDoor(w world, state protocol.State) (frontDoor, error) {
 	door.gateway, errs[3] = gateway.Gateway{
 		Name: w.Name, Namespace: w.Namespace, Service: chart.FrontendWorkload, ServiceRole: ServiceRole, Distributed: true,
 		Spec: spec.Gateway, Access: w.servedAccess(), Agent: w.Settings.Agent, Security: w.Settings.Security,
+		KeepsAgent: w.frontendsLackGuard(),
 	}.Observe(state, service, policy)
 	door.network, errs[4] = w.network(door.gateway).Observe(state)
 	return door, errors.Join(errs[:]...)
@@ -146,19 +148,35 @@ func routeToGateway(resources []protocol.Resource, name string, routing gateway.
 	return nil
 }
 
+// wantsProxy says whether the frontends get the proxy if there is an agent.
+func (w world) wantsProxy() bool {
+	return !w.followsChart() || w.chroma.Spec.Access.OfProxy() != nil || w.chroma.Spec.Gateway != nil
+}
+
+// frontendsLackGuard says whether some frontends may run without a proxy that checks writes.
+func (w world) frontendsLackGuard() bool {
+	frontend, exists := w.workloads[chart.Frontend]
+	hasGuard := slices.ContainsFunc(protocol.Container(frontend.Spec.Template.Spec, chart.ProxyContainer).Env, func(v corev1.EnvVar) bool {
+		return v.Name == arguments.VariableBacklogFile
+	})
+	return exists && (!hasGuard || !frontend.updated())
+}
+
 // proxy returns the proxy that the spec wants, or says why there can be none. A frontend keeps the image of its agent
-// while the function does not know its own.
+// while the function does not know its own. Only tokens and TLS keep it from running without an agent.
 func (w world) proxy() (*chart.Proxy, finding.Finding) {
-	if w.chroma.Spec.Access.OfProxy() == nil {
+	if !w.wantsProxy() {
 		return nil, finding.Finding{}
 	}
-	proxy := &chart.Proxy{Access: *w.chroma.Spec.Access, Agent: w.Settings.Agent, Security: w.Settings.Security}
+	proxy := &chart.Proxy{Access: ptr.Deref(w.chroma.Spec.Access, v1alpha1.Access{}), Agent: w.Settings.Agent, Security: w.Settings.Security}
 	proxy.Agent.Image = cmp.Or(parts.AgentImage(w.Settings.Agent, w.Required), w.workloads[chart.Frontend].imageOf(chart.ProxyContainer))
 	switch {
 	case proxy.Agent.Image != "" && !proxy.Agent.Disabled:
 		return proxy, finding.Finding{}
 	case !reconcile.Answered(parts.AgentQuestions(w.Settings.Agent), w.Required):
 		return proxy, finding.New(finding.Observing, nil)
+	case w.chroma.Spec.Access.OfProxy() == nil:
+		return nil, finding.Finding{}
 	}
 	return proxy, finding.New(finding.AccessNeedsAgent, nil)
 }

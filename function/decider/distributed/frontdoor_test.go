@@ -60,11 +60,11 @@ func TestWhatChangesRestart(t *testing.T) {
 			}
 		}
 	}
-	profile, tokens := set("Production", "spec", "distributed", "profile"), set("tokens", "spec", "access", "tokensSecret", "name")
+	ofChart, tokens := set("Chart", "spec", "distributed", "profile"), set("tokens", "spec", "access", "tokensSecret", "name")
 	withGateway, restart := set(map[string]any{}, "spec", "gateway"), set("1", "metadata", "annotations", v1alpha1.AnnotationRestart)
 	allowFrom := set([]any{map[string]any{"podSelector": map[string]any{}}}, "spec", "access", "allowFrom")
 	const policy = "networkpolicy-chroma-components"
-	budgets := []string{policy, "poddisruptionbudget-compaction-service", "poddisruptionbudget-query-service"}
+	protections := []string{v1alpha1.RoleNetworkPolicy, policy, "poddisruptionbudget-compaction-service", "poddisruptionbudget-query-service"}
 	ofGateway := []string{v1alpha1.RoleGateway, v1alpha1.RoleGatewayBudget, v1alpha1.RoleServerService}
 	const binding = "-service-memberlist-readerwriter-binding"
 	ofDefault := []string{
@@ -75,26 +75,28 @@ func TestWhatChangesRestart(t *testing.T) {
 		before, change func(*cluster)
 		want           effect
 	}{
-		"Profile":           {nil, profile, effect{Restarted: all, Added: budgets, Deleted: ofDefault}},
-		"ProfileRemoved":    {profile, func(c *cluster) { delete(c.spec(), "profile") }, effect{Restarted: all, Added: ofDefault, Deleted: budgets}},
-		"RequestLimit":      {profile, set(int64(500), "spec", "distributed", "frontend", "maxConcurrentRequests"), effect{Restarted: frontend}},
-		"Access":            {nil, tokens, effect{Restarted: frontend, Added: []string{policy}, Deleted: append([]string{v1alpha1.RoleNetworkPolicy}, ofDefault...)}},
-		"AllowFrom":         {tokens, allowFrom, effect{Added: []string{v1alpha1.RoleNetworkPolicy}}},
-		"NewAgent":          {tokens, func(c *cluster) { c.Settings.Agent.Image = "agent:2" }, effect{}},
-		"AgentDisabled":     {tokens, func(c *cluster) { c.Settings.Agent.Disabled = true }, effect{}},
-		"Gateway":           {nil, withGateway, effect{Added: ofGateway}},
-		"GatewayAndProfile": {profile, withGateway, effect{Added: ofGateway}},
-		"Account":           {nil, set("cloud", "spec", "serviceAccountName"), effect{Restarted: all[:7]}},
-		"Label":             {nil, set("b", "spec", "podMetadata", "labels", "a"), effect{Restarted: all}},
-		"EmptyMetadata":     {nil, set(map[string]any{}, "spec", "podMetadata"), effect{}},
-		"Restart":           {nil, restart, effect{Restarted: all}},
-		"RestartPruned":     {restart, set(map[string]any{}, "metadata", "annotations"), effect{}},
+		"Chart":            {nil, ofChart, effect{Restarted: all, Added: ofDefault, Deleted: protections}},
+		"ChartRemoved":     {ofChart, func(c *cluster) { delete(c.spec(), "profile") }, effect{Restarted: all, Added: protections, Deleted: ofDefault}},
+		"RequestLimit":     {nil, set(int64(500), "spec", "distributed", "frontend", "maxConcurrentRequests"), effect{Restarted: frontend}},
+		"Access":           {nil, tokens, effect{Restarted: frontend, Deleted: []string{v1alpha1.RoleNetworkPolicy}}},
+		"AccessWithChart":  {ofChart, tokens, effect{Restarted: frontend, Added: []string{policy}, Deleted: ofDefault}},
+		"AllowFrom":        {tokens, allowFrom, effect{Added: []string{v1alpha1.RoleNetworkPolicy}}},
+		"NewAgent":         {tokens, func(c *cluster) { c.Settings.Agent.Image = "agent:2" }, effect{}},
+		"AgentDisabled":    {tokens, func(c *cluster) { c.Settings.Agent.Disabled = true }, effect{}},
+		"Gateway":          {nil, withGateway, effect{Added: ofGateway}},
+		"GatewayWithChart": {ofChart, withGateway, effect{Restarted: frontend, Added: ofGateway}},
+		"Account":          {nil, set("cloud", "spec", "serviceAccountName"), effect{Restarted: all[:7]}},
+		"Label":            {nil, set("b", "spec", "podMetadata", "labels", "a"), effect{Restarted: all}},
+		"EmptyMetadata":    {nil, set(map[string]any{}, "spec", "podMetadata"), effect{}},
+		"Restart":          {nil, restart, effect{Restarted: all}},
+		"RestartPruned":    {restart, set(map[string]any{}, "metadata", "annotations"), effect{}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := running(t, "93652ec")
 			c.Settings.Agent.Image = "agent:1"
 			c.secret("tokens", map[string]string{"admin": "token"})
-			if tc.before != nil {
+			c.annotate(v1alpha1.AnnotationRestart, "0") // It gives the frontends their proxy.
+			if c.converge(); tc.before != nil {
 				tc.before(c)
 				c.converge()
 			}

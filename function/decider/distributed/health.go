@@ -47,7 +47,7 @@ type health struct {
 	now       time.Time
 	status    *v1alpha1.ChromaStatus
 	workloads map[string]workload
-	// started says that the system was created, and hasProfile that the spec has the profile Production.
+	// started says that the system was created, and hasProfile that the compactors run with the profile Production.
 	started, hasProfile bool
 
 	// disabled says that the settings turn off all checks.
@@ -65,7 +65,7 @@ type health struct {
 func (s system) observeHealth() *health {
 	h := &health{
 		now: s.Now, status: &s.chroma.Status, workloads: s.workloads,
-		started: s.started(), hasProfile: s.values.Production != nil,
+		started: s.started(), hasProfile: s.values.Production != nil && (s.values.Profile != "" || !s.keepsTemplate(chart.CompactionService)),
 		disabled: s.Settings.Checks.Disabled, postgres: s.postgres, bucket: s.bucket, current: s.currentChecks(),
 		sameDatabase: s.data.sameDatabase(), sameBucket: s.data.sameBucket(), catalogUnread: s.checks.CatalogUnread,
 	}

@@ -24,7 +24,7 @@ func (w world) network(door gateway.Gateway) network.Network {
 		Server:        labels.Merge(spec.PodMetadata.OrEmpty().LabelSet(), parts.Labels(w.Name)),
 		AllowFrom:     w.allowFrom(),
 		Tokens:        spec.Access.RequiresTokens() && w.frontendsRequireTokens(),
-		OpenByDefault: w.openByDefault(),
+		OpenByDefault: w.openByDefault(), Exposed: w.followsChart(),
 	}
 	wanted.Server[chart.LabelApp] = chart.FrontendWorkload
 	if len(pods) > 0 {

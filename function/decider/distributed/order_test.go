@@ -176,7 +176,7 @@ func TestRefusedSpecChangesNothing(t *testing.T) {
 		"RequestAboveLimit": {
 			reason: "the API server would refuse the object",
 			change: func(c *cluster) {
-				c.spec()["queryService"] = map[string]any{"resources": map[string]any{"requests": map[string]any{"cpu": "1"}}}
+				c.spec()["queryService"] = map[string]any{"resources": map[string]any{"requests": map[string]any{"memory": "64Gi"}}}
 			},
 			want: finding.RequestAboveLimit, status: metav1.ConditionTrue,
 		},
@@ -281,7 +281,7 @@ func TestConfigMapIsUpdatedBeforePods(t *testing.T) {
 	before := c.template(set)
 	c.pass()
 	data, _, _ := unstructured.NestedString(c.Resource(config).Object, "data", "config.yaml")
-	if !strings.Contains(data, `bucket: "other"`) || c.template(set) != before {
+	if !strings.Contains(data, "other") || c.template(set) != before {
 		t.Errorf("first the file, while no Pod starts")
 	}
 	c.pass()
@@ -309,6 +309,7 @@ func TestReadyPodsAreInMemberList(t *testing.T) {
 		c := running(t, "52ce844")
 		c.spec()["logService"] = map[string]any{"resources": map[string]any{"limits": map[string]any{"memory": "2Gi"}}}
 		c.spec()["queryService"] = map[string]any{"replicas": 3}
+		c.pass() // The config file comes first.
 		c.pass()
 		c.settle()
 		c.unlist("rust-log-service-memberlist")

@@ -41,7 +41,9 @@ func TestNewSettingsWaitForRestart(t *testing.T) {
 // Each step waits for the sysdb at first, while the other components still run as before.
 func TestBindingsFollowAccounts(t *testing.T) {
 	c := running(t, "52ce844")
-	c.spec()["profile"] = "Production"
+	c.spec()["profile"] = "Chart"
+	c.converge()
+	delete(c.spec(), "profile")
 	bound := func() string {
 		accounts := sets.New[string]()
 		for _, object := range c.Resources() {

@@ -72,7 +72,6 @@ func newSystem(w world) (system, error) {
 	var doorErr, backupsErr, restoreErr error
 	s.restore, restoreErr = observeRestore(w, s.data)
 	s.door, doorErr = observeFrontDoor(w, protocol.State{Input: in})
-	s.door.gateway.Backlog = s.door.backlog(s.plan)
 	s.backups, backupsErr = observeBackups(w, protocol.State{Input: in})
 	if in.Content != nil {
 		maps.Copy(in.Content, s.door.contents())
@@ -106,7 +105,7 @@ func planOf(w world) plan {
 	if !refused.None() {
 		return plan{version: version, refused: refused}
 	}
-	values.ClosedByDefault, values.Restart = !w.openByDefault(), w.restart()
+	values.ClosedByDefault, values.Restart = !w.openByDefault() && !w.followsChart(), w.restart()
 	values.HasFrontDoor = w.chroma.Spec.Gateway != nil || len(w.allowFrom()) > 0 || values.ClosedByDefault
 	values.Identity = chart.IdentityOf(w.chroma.Spec)
 	for _, observed := range w.workloads {

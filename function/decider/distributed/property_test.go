@@ -95,7 +95,8 @@ func TestTiersKeepTheirOrder(t *testing.T) {
 				c.allowDataChange()
 			}
 		}
-		if !c.Last.Ready || len(c.Resources()) != 67 {
+		others := slices.DeleteFunc(roles(c), func(role string) bool { return strings.HasPrefix(role, "poddisruptionbudget-") })
+		if !c.Last.Ready || len(others) != objectsOfNewest-2 { // The budgets depend on the replicas.
 			rt.Errorf("without failures the system settles: %d objects, %+v", len(c.Resources()), c.Last.Conditions)
 		}
 	})

@@ -134,7 +134,7 @@ func TestDeletedAccountIsCreatedAgain(t *testing.T) {
 
 func TestEventsOfClaimBackedXR(t *testing.T) {
 	c := running(t, "52ce844")
-	c.spec()["frontend"] = map[string]any{"replicas": 3}
+	c.spec()["frontend"] = map[string]any{"nodeSelector": map[string]any{"pool": "a"}}
 	c.SetSynced("False", "Unsynced resources: deployment-rust-frontend-service")
 	c.XR.Object["kind"] = v1alpha1.KindXChroma
 	request := c.Request(c.Last.Requirements)

@@ -63,11 +63,11 @@ func TestRefusedWriteWaitsForItsRetry(t *testing.T) {
 
 func TestInvalidWriteKeepsObject(t *testing.T) {
 	c := running(t, "52ce844")
-	c.spec()["frontend"] = map[string]any{"replicas": 3}
+	c.spec()["frontend"] = map[string]any{"nodeSelector": map[string]any{"pool": "a"}}
 	c.SetSynced("False", "Unsynced resources: deployment-rust-frontend-service, other")
 	before := generationsOf(c)
 	c.pass()
-	if before["deployment-rust-frontend-service"] != generationsOf(c)["deployment-rust-frontend-service"] || len(c.Resources()) != 67 {
+	if before["deployment-rust-frontend-service"] != generationsOf(c)["deployment-rust-frontend-service"] || len(c.Resources()) != objectsOfNewest {
 		t.Errorf("the observed objects stay until the next try")
 	}
 	if got := c.condition(finding.UpgradeBlocked); got.Reason != finding.WriteRefused ||

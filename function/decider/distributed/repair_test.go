@@ -405,8 +405,7 @@ func TestFrontendsRestartAfterLostSysDB(t *testing.T) {
 	for _, replaced := range []bool{false, true} {
 		c := running(t, "52ce844")
 		c.spec()["frontend"] = map[string]any{"replicas": float64(3)}
-		c.pass()
-		c.settle()
+		c.converge()
 		sysdb, frontend := workloadRole(chart.SysDB), workloadRole(chart.Frontend)
 		want := []int{int(c.Resource(frontend).GetGeneration()), 3}
 		c.loseSysDB()

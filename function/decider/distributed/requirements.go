@@ -55,7 +55,7 @@ func (s system) requirements() map[string]reconcile.Requirement {
 	maps.Copy(out, s.nodeQuestions())
 	maps.Copy(out, s.door.questions(s.writes))
 	maps.Copy(out, s.backups.Questions(s.writes))
-	if s.chroma.Spec.Access.OfProxy() != nil || s.chroma.Spec.Backup != nil {
+	if s.wantsProxy() || s.chroma.Spec.Backup != nil {
 		maps.Copy(out, parts.AgentQuestions(s.Settings.Agent))
 	}
 

@@ -135,7 +135,7 @@ func TestSystemOnRealServerSideApply(t *testing.T) {
 		t.Fatalf("the system gets ready, got %s", got)
 	}
 	want := map[string]int{
-		"ConfigMap": 7, "Deployment": 3, "StatefulSet": 5, "Job": 1, "MemberList": 4, "Role": 6, "RoleBinding": 21, "Service": 6, "ServiceAccount": 8,
+		"ConfigMap": 7, "Deployment": 3, "StatefulSet": 5, "Job": 1, "MemberList": 4, "Role": 6, "RoleBinding": 18, "Service": 6, "ServiceAccount": 8,
 	}
 	if diff := cmp.Diff(want, s.kinds()); diff != "" {
 		t.Errorf("the objects of the chart: -want, +got:\n%s", diff)
@@ -168,7 +168,7 @@ func TestSystemOnRealServerSideApply(t *testing.T) {
 	if version, _, _ := unstructured.NestedString(s.of("demo").Object, "status", "version"); version != "52ce844" {
 		t.Errorf("version: got %s", version)
 	}
-	want["MemberList"], want["Role"], want["RoleBinding"] = 5, 8, 23
+	want["MemberList"], want["Role"], want["RoleBinding"] = 5, 8, 20
 	if diff := cmp.Diff(want, s.kinds()); diff != "" {
 		t.Errorf("the objects of the later chart: -want, +got:\n%s", diff)
 	}

@@ -58,8 +58,9 @@ func TestAllowReset(t *testing.T) {
 	object := c.Resource(workloadRole(chart.Frontend))
 	containers, _, _ := unstructured.NestedSlice(object.Object, "spec", "template", "spec", "containers")
 	variables := containers[0].(map[string]any)["env"].([]any)
-	if diff := cmp.Diff(map[string]any{"name": "CHROMA_ALLOW_RESET", "value": "true"}, variables[len(variables)-1]); diff != "" {
-		t.Errorf("the variable of the frontend: -want, +got:\n%s", diff)
+	want := map[string]any{"name": "CHROMA_ALLOW_RESET", "value": "true"}
+	if !slices.ContainsFunc(variables, func(one any) bool { return cmp.Equal(want, one) }) {
+		t.Errorf("want %v in the variables of the frontend, got %v", want, variables)
 	}
 	if object.GetGeneration() == frontend || c.Resource(workloadRole(chart.QueryService)).GetGeneration() != query {
 		t.Error("the frontend restarts, and no other component does")

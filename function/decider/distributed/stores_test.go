@@ -28,7 +28,7 @@ func TestConditionsNameTheCause(t *testing.T) {
 	}
 	unread := func(c *cluster) { c.checks.Catalog, c.checks.CatalogUnread = nil, true }
 	withoutLogs := func(c *cluster) { c.checks.Catalog = &distributed.Catalog{BacklogsUnread: true} }
-	production := func(c *cluster) { c.spec()["profile"] = "Production" }
+	ofChart := func(c *cluster) { c.spec()["profile"] = "Chart" }
 	recorded := func(c *cluster) { c.checks.Database, c.checks.Revision = "7/sysdb", "20260810120000" }
 	upgraded := func(c *cluster) { c.checks.Database = "8/sysdb" }
 	emptied := func(c *cluster) { c.checks.Database, c.checks.Revision = "8/sysdb", "" }
@@ -39,8 +39,8 @@ func TestConditionsNameTheCause(t *testing.T) {
 		of           finding.ConditionType
 		status, text string
 	}{
-		"LargeRecords":         {steps{stalled}, finding.Indexing, "False", `{"profile":"Production"}`},
-		"WithProfile":          {steps{production, stalled}, finding.Indexing, "False", "keep trying. The CPU limit of the compactors"},
+		"StalledWithChart":     {steps{ofChart, stalled}, finding.Indexing, "False", `{"profile":"Production"}`},
+		"Stalled":              {steps{stalled}, finding.Indexing, "False", "keep trying. The compactors request 200m"},
 		"Unread":               {steps{healthy, unread}, finding.Indexing, "Unknown", "cannot read the collections"},
 		"LogsUnread":           {steps{healthy, withoutLogs}, finding.Indexing, "Unknown", "cannot tell whether indexing works"},
 		"StalledAndLogsUnread": {steps{stalled, withoutLogs}, finding.Indexing, "False", collectionID},

@@ -103,6 +103,11 @@ func (w world) live(role string) *unstructured.Unstructured {
 	return object
 }
 
+// followsChart says whether the user wants the objects of ChromaDB.Operator, and so no protection that the spec does not name.
+func (w world) followsChart() bool {
+	return w.chroma.Spec.Distributed != nil && w.chroma.Spec.Distributed.Profile == v1alpha1.ProfileChart
+}
+
 // started says whether the system was created: then a spec that is held back stops nothing that runs.
 func (w world) started() bool { return len(w.workloads) > 0 || len(w.jobs) > 0 }
 

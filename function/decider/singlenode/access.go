@@ -65,6 +65,15 @@ func (w world) servedAccess() *chroma.Access {
 	return w.chroma.Spec.Access.OfProxy()
 }
 
+// keepsOpen returns the finding about a blocked change if the spec asks for tokens that the running server does not check.
+// Such a Chroma must not look ready.
+func (w world) keepsOpen(blocked finding.Finding) finding.Finding {
+	if w.chroma.Spec.Access.RequiresTokens() && !w.servedAccess().RequiresTokens() && blocked.Level() == finding.Problem {
+		return blocked
+	}
+	return finding.Finding{}
+}
+
 // endpoint for clients.
 func (w world) endpoint() string {
 	return access.URL(chroma.Endpoint(w.chroma.GetName(), w.chroma.GetNamespace()), w.servedAccess())

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -21,10 +20,7 @@ import (
 	agentreport "github.com/function-chroma/function-chroma/internal/report"
 )
 
-// This file tells package growth what it needs, and checks whether a larger Pod could start.
-
-// schedulingOfLargerPod is how long that Pod may be without a Node. With the way back, it fits into the gateway's hold.
-const schedulingOfLargerPod = 15 * time.Second
+// This file tells package growth what it needs. limit.go finds the memory limit that the platform allows.
 
 // memoryLimitIn a spec. 0: it has none.
 func memoryLimitIn(spec chroma.ChromaSpec) int64 {
@@ -58,14 +54,26 @@ func (p *serverPod) memoryLimit() int64 {
 }
 
 // lastKill of a container with the server's limit, or else an earlier one. A compaction has a condition of its own.
+//
+// Some runtimes report such a kill as an ordinary error. No probe kills an init container, so its signal is enough.
+// For the server, the agent has asked the kernel.
 func (p *serverPod) lastKill(earlier *chroma.Kill) *chroma.Kill {
-	for _, status := range slices.Concat(p.Status.InitContainerStatuses, p.Status.ContainerStatuses) {
-		counts := status.Name == objects.Container || status.Name == objects.Restore ||
-			status.Name == objects.Prepare && p.agentArguments().Compact == ""
-		end := protocol.Terminated(status)
-		if counts && end != nil && end.Reason == "OOMKilled" && (earlier == nil || end.FinishedAt.After(earlier.Time.Time)) {
-			earlier = &chroma.Kill{Time: end.FinishedAt, Limit: *growth.Quantity(p.memoryLimit())}
+	const killedBySignal = 137
+	note := func(at metav1.Time) {
+		if earlier == nil || at.After(earlier.Time.Time) {
+			earlier = &chroma.Kill{Time: at, Limit: *growth.Quantity(p.memoryLimit())}
 		}
+	}
+	for _, status := range slices.Concat(p.Status.InitContainerStatuses, p.Status.ContainerStatuses) {
+		isInit := status.Name == objects.Restore || status.Name == objects.Prepare && p.agentArguments().Compact == ""
+		switch end := protocol.Terminated(status); {
+		case end == nil, !isInit && status.Name != objects.Container:
+		case end.Reason == "OOMKilled", isInit && end.Reason == "Error" && end.ExitCode == killedBySignal:
+			note(end.FinishedAt)
+		}
+	}
+	if needs := p.needs(); needs != nil && needs.KilledAt > max(0, p.CreationTimestamp.Unix()) {
+		note(metav1.Unix(needs.KilledAt, 0))
 	}
 	return earlier
 }
@@ -74,8 +82,10 @@ func (p *serverPod) lastKill(earlier *chroma.Kill) *chroma.Kill {
 func (w world) storage() growth.Storage {
 	spec, last := w.chroma.Spec.Storage, ptr.Deref(w.memory.volume, chroma.VolumeStatus{})
 	s := growth.Storage{
-		Size: spec.Size.Value(), Ceiling: growth.Bytes(spec.MaxSize), Remembered: growth.Bytes(w.memory.growth.Sizes.Storage),
-		Needs: *cmp.Or(w.pod.needs(), last.Needs, &chroma.Needs{}),
+		Size: spec.Size.Value(), Ceiling: growth.Bytes(spec.MaxSize),
+		Remembered: growth.Bytes(w.memory.growth.Sizes.Storage), Refused: growth.Bytes(w.memory.growth.Sizes.RefusedStorage),
+		Needs:    *cmp.Or(w.pod.needs(), last.Needs, &chroma.Needs{}),
+		LastWait: w.memory.growth.Sizes.StorageWait, Now: w.Now,
 	}
 	if w.pvc == nil || w.pvc.DeletionTimestamp != nil {
 		s.Needs = chroma.Needs{}
@@ -85,40 +95,53 @@ func (w world) storage() growth.Storage {
 		s.Needs = chroma.Needs{}
 	}
 	s.Request, s.Capacity = w.pvc.Spec.Resources.Requests.Storage().Value(), w.pvc.Status.Capacity.Storage().Value()
-	for _, condition := range w.pvc.Status.Conditions {
-		s.Trouble = cmp.Or(condition.Message, s.Trouble)
-	}
+	s.Expansion, s.Trouble = growth.ExpansionOf(w.pvc, w.pod != nil, w.Now)
+	s.Allowed, s.Rule = w.rules.LargestRequest(w.pvc)
 	return s
 }
 
 func (a assessment) growthInput() growth.Input {
-	in := growth.Input{Storage: a.storage(), Cleanup: a.memory.growth.Cleanup, Now: a.Now, Memory: growth.Memory{
-		Spec: a.limitOfSpec, Ceiling: growth.Bytes(a.chroma.Spec.MaxMemory),
+	m := growth.Memory{
+		Spec: memoryLimitIn(chroma.ChromaSpec{Resources: a.resourcesOfSpec}), Ceiling: growth.Bytes(a.chroma.Spec.MaxMemory),
 		Remembered: a.memory.growth.Sizes, Kill: a.memory.growth.Kill,
-	}}
-	if a.target.refusedSpec.Attempts > 0 {
-		in.Memory.Start, in.Memory.Failure = growth.Failed, a.target.refusedSpec.Message
 	}
-	if a.pod == nil || a.pod.DeletionTimestamp != nil {
-		return in
-	}
-	in.Memory.Kill, in.Memory.PodLimit = a.pod.lastKill(in.Memory.Kill), a.pod.memoryLimit()
-	if report := a.pod.report; report != nil {
-		in.Memory.Needs = *a.pod.needs()
-		in.Memory.IndexNotBuilt = report.State == chroma.VolumeIndexNotBuilt && !in.Memory.Needs.IndexLacksRoom
-	}
-	switch scheduled := protocol.PodCondition(a.pod.Pod, corev1.PodScheduled); {
-	case in.Memory.Start == growth.Failed:
-	case a.pod.Annotations[chroma.AnnotationUserHash] != a.userHash():
-		if a.memory.conditions[finding.UpgradeBlocked].Reason == finding.PodRefused { // A quota has changed since the check.
-			in.Memory.Start, in.Memory.Failure = growth.Failed, "The namespace does not allow it."
+	if a.hasLivePod() {
+		m.Kill, m.PodLimit = a.pod.lastKill(m.Kill), a.pod.memoryLimit()
+		if report := a.pod.report; report != nil {
+			m.Needs = *a.pod.needs()
+			m.IndexNotBuilt = report.State == chroma.VolumeIndexNotBuilt && !m.Needs.IndexLacksRoom
 		}
-	case a.pod.Spec.NodeName != "":
-		in.Memory.Start = growth.Scheduled
-	case scheduled.Status == corev1.ConditionFalse && a.Now.Sub(a.pod.CreationTimestamp.Time) > schedulingOfLargerPod:
-		in.Memory.Start, in.Memory.Failure = growth.Failed, "No Node had room for it. "+scheduled.Message
 	}
-	return in
+	m.Start, m.Failure = a.startOf(m)
+	return growth.Input{Storage: a.storage(), Memory: m, Cleanup: a.memory.growth.Cleanup, Now: a.Now}
+}
+
+func (w world) hasLivePod() bool { return w.pod != nil && w.pod.DeletionTimestamp == nil }
+
+// startOf the Pod with the present limit, and why it has failed.
+func (a assessment) startOf(m growth.Memory) (growth.Start, string) {
+	refusal, isRefusedOften := a.repeatedRefusalOfPod()
+	switch {
+	case a.target.refusedSpec.Attempts > 0 && m.IsTry():
+		return growth.Failed, a.target.refusedSpec.Message
+	case a.target.refusedSpec.Attempts > 0: // The user has changed the spec, and the last one starts again.
+		return growth.Awaited, ""
+	case isRefusedOften && a.unpredictedRefusals() > 0:
+		return growth.Failed, refusal.Message
+	case !a.hasLivePod():
+		return growth.Awaited, ""
+	case a.pod.Annotations[chroma.AnnotationUserHash] != a.userHash():
+		if m.IsTry() && a.memory.conditions[finding.UpgradeBlocked].Reason == finding.PodRefused { // A quota has changed since the check.
+			return growth.Failed, "The namespace does not allow it."
+		}
+		return growth.Awaited, ""
+	case a.pod.Spec.NodeName != "":
+		return growth.Scheduled, ""
+	}
+	if scheduled := protocol.PodCondition(a.pod.Pod, corev1.PodScheduled); m.HasNoRoom(a.pod.Pod, scheduled, a.Now) {
+		return growth.Failed, "No Node had room for it. " + scheduled.Message
+	}
+	return growth.Awaited, ""
 }
 
 // cannotGrow says whether the last reconciliation has found that only a user can give the server more.
@@ -140,53 +163,18 @@ func (d decision) growthResult() (feature.Result, growth.Remembered) {
 	}
 	in, questions := d.growthInput(), map[string]reconcile.Requirement{}
 	outcome := growth.Outcome{Restarts: d.plan.forCapacity}
-	if in.Storage.Grows() && !d.size.Held.None() {
+	if in.Storage.Resizes() && !d.size.Held.None() {
 		outcome.Storage = cmp.Or(d.size.Held.Detail, "Its StorageClass does not allow expansion.")
 	}
 	if in.Storage.IsShort() {
+		maps.Copy(questions, admission.Questions(d.chroma.GetNamespace()))
 		if class := ptr.Deref(d.pvc.Spec.StorageClassName, ""); class != "" {
 			maps.Copy(questions, askForStorageClass(class))
 		}
 		outcome.Fixed = d.storageClass == nil || !ptr.Deref(d.storageClass.AllowVolumeExpansion, false)
 	}
-	if limit := in.WantedLimit(); limit > 0 {
-		maps.Copy(questions, d.askForAgent())
-		maps.Copy(questions, admission.Questions(d.chroma.GetNamespace()))
-		questions[reconcile.AskNodeSizes] = reconcile.Requirement{APIVersion: "v1", Kind: "Node"}
-		if outcome.MemoryChecked = d.answered(questions); outcome.MemoryChecked {
-			outcome.Memory = d.obstacleOfLimit(limit)
-		}
-	}
+	outcome.Limit, outcome.Memory = d.nextLimit(in, questions)
 	result, next := growth.Decide(d.featureInput(finding.CapacityAvailable), in, outcome)
 	result.Questions = questions
 	return result, next
-}
-
-// obstacleOfLimit says why the Pod with a larger limit would not start. The function cannot see the Pods of other
-// namespaces, so only a try shows whether a large enough Node has room.
-func (d decision) obstacleOfLimit(limit int64) string {
-	if !d.versions.Desired.Allowed() || d.versions.Record.Unknown || !d.invalidPod.None() {
-		return "The condition UpgradeBlocked says why."
-	}
-	larger := *d.blueprint.spec
-	larger.Resources = growth.WithLimit(larger.Resources, limit)
-	d.blueprint.spec = &larger
-	plan := podPlan{next: &d.versions.Desired}
-	if d.pod.hasAgent() { // More memory must not cost the Pod its agent.
-		plan.agent = d.agent()
-		plan.agent.Image = objects.AgentOf(d.pod.Pod).Image // The plugin does not know the next one.
-	}
-	if refusal := d.judgePod(plan); refusal.Message != "" {
-		return refusal.Kind + " " + refusal.Name + " refuses it: " + refusal.Message
-	}
-	request := cmp.Or(larger.Resources.Requests.Memory().Value(), limit)
-	all, _ := reconcile.DecodeAll[corev1.Node](d.answers[reconcile.AskNodeSizes].Objects) // In doubt, the scheduler decides.
-	isTooSmall := func(node corev1.Node) bool {
-		memory := node.Status.Allocatable.Memory().Value()
-		return memory > 0 && memory < request
-	}
-	if len(all) > 0 && !slices.ContainsFunc(all, func(node corev1.Node) bool { return !isTooSmall(node) }) {
-		return "No Node has " + growth.Quantity(request).String() + " of memory."
-	}
-	return ""
 }

@@ -119,7 +119,7 @@ func (d decision) upgradeFinding() finding.Finding {
 		return d.plan.blocked
 	case rewritten:
 		return d.edit.rewritten
-	case !d.size.Held.None() && !d.storage().Grows(): // Otherwise CapacityAvailable says it.
+	case !d.size.Held.None() && !d.storage().Resizes(): // Otherwise CapacityAvailable says it.
 		return d.size.Held
 	case !metadata.None():
 		return metadata

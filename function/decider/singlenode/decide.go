@@ -1,10 +1,3 @@
-// Package singlenode decides which objects a single-node Chroma needs. The result depends only on the request.
-//
-// Decide has five steps. It observes the objects (observe.go), and assesses them for the user's spec (assess.go). It
-// chooses what starts if there is no Pod (target.go), and plans the Pod (pod.go). Then it asks each feature for its
-// part (features.go), and merges the parts. What one reconciliation tells the next is in memory.go. What earlier
-// releases have left is converted in stored.go. Package pvc finds the PVC with the data, and package versioning
-// says which image may open it.
 package singlenode
 
 import (
@@ -154,10 +147,11 @@ func (d decision) serverResult(withoutAgent chroma.Retry, backups backup.Attempt
 	if class := d.size.NeedsClass; class != "" {
 		maps.Copy(questions, askForStorageClass(class))
 	}
+	upgrade := d.upgradeFinding()
 	return feature.Result{
 		Resources: resources, Questions: questions, TTL: min(d.plan.ttl, d.unwatchedTTL()),
-		Conditions: conditionsOf(d.findingFacts(), server, d.upgradeFinding(), data),
-		Unready:    fault,
+		Conditions: conditionsOf(d.findingFacts(), server, upgrade, data),
+		Unready:    finding.First(fault, d.keepsOpen(upgrade)),
 	}, server
 }
 

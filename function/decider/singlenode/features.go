@@ -69,6 +69,7 @@ func (d decision) serverForGateway() gateway.Server {
 func (d decision) serverForBackups() backup.Server {
 	server := backupServerOf(d.pod, *d.blueprint.spec)
 	server.Product, server.Restoring, server.Restore = d.versions.Record.Last, d.restored.HoldsBackups(), d.restored.Status
+	server.Alarm = d.restored.Alarm
 	server.Source = d.restore.Source
 	server.LacksVectors = d.report != nil &&
 		(d.report.State == chroma.VolumeLogIncomplete || d.report.State == chroma.VolumeIndexDamaged)

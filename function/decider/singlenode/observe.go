@@ -40,8 +40,8 @@ type world struct {
 	answers  map[string]reconcile.Found
 	// facts are those that every finding about this Chroma has.
 	facts finding.Facts
-	// limitOfSpec is the memory limit that the user has set. chroma has the limit to which it has grown.
-	limitOfSpec int64
+	// resourcesOfSpec are those that the user has set. chroma has the memory to which they have grown.
+	resourcesOfSpec *chroma.Resources
 	// unreadable says which value of the spec is missing in chroma, because it does not fit its type.
 	unreadable string
 
@@ -83,7 +83,7 @@ func observe(request reconcile.Request) (world, error) {
 	w.chroma.SetNamespace(namespace)
 	w.facts = Facts(w.chroma)
 	w.memory = decodeMemory(status)
-	w.limitOfSpec, w.chroma.Spec.Resources = memoryLimitIn(w.chroma.Spec), grownResources(w.chroma)
+	w.resourcesOfSpec, w.chroma.Spec.Resources = w.chroma.Spec.Resources, grownResources(w.chroma)
 	w.readClients(request)
 	w.chroma.Status = chroma.ChromaStatus{}
 	w.namesPod = namesPod(request.XR, chroma.PodName(name))

@@ -139,6 +139,6 @@ func (d decision) restoredMessage() string {
 	case !restore.HasRestoredFiles(message):
 		return d.memory.restored
 	default:
-		return cmp.Or(d.memory.restored, message)
+		return cmp.Or(d.memory.restored, agentreport.ReadRestore(message).Message)
 	}
 }

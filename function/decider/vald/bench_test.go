@@ -15,7 +15,7 @@ import (
 func TestBuildAllocatesLittle(t *testing.T) {
 	for name, vor := range hundredClusters() {
 		t.Run(name, func(t *testing.T) {
-			with, template := config.New(), config.ShippedTemplate()
+			with, template := config.New(valdv1.DefaultsOperator), config.ShippedTemplate()
 			allocations := testing.AllocsPerRun(10, func() {
 				if releases, err := Build(vor, with, template, Capability{}); err != nil || len(releases) != 100 {
 					t.Fatalf("Build(...): %d releases, %v", len(releases), err)
@@ -32,7 +32,7 @@ func TestBuildAllocatesLittle(t *testing.T) {
 func BenchmarkBuild100Clusters(b *testing.B) {
 	for name, vor := range hundredClusters() {
 		b.Run(name, func(b *testing.B) {
-			with, template := config.New(), config.ShippedTemplate()
+			with, template := config.New(valdv1.DefaultsOperator), config.ShippedTemplate()
 			b.ReportAllocs()
 			for b.Loop() {
 				if releases, err := Build(vor, with, template, Capability{}); err != nil || len(releases) != 100 {

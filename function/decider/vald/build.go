@@ -1,4 +1,3 @@
-// Package vald builds the ValdReleases of a ValdOperatorRelease from the object, the configuration and the Nodes.
 package vald
 
 import (
@@ -66,7 +65,8 @@ func Build(vor *valdv1.ValdOperatorRelease, with config.Config, template map[str
 	// What all entries have in common is built and merged once, and what all clusters of an entry have, once for each.
 	c := newComputation(vor, with)
 	base = release.Overlay(release.Overlay(nil, base), map[string]any{"spec": c.shared()}) //nolint:goconst // A key of a manifest is written where it stands.
-	base["spec"] = map[string]any(withSaves(values.Of(base), values.Of(overlay), c.vald.Indexer.SaveDuration))
+	corrected := withSaves(values.Of(base), values.Of(overlay), c.vald.Indexer.SaveDuration)
+	base["spec"] = map[string]any(withFittingTrafficPolicy(corrected, values.Of(overlay)))
 	computesVolume := c.vald.Agent.PersistentVolume != nil && values.Of(overlay).At(volumeSizePath) == nil
 	releases := make([]Release, 0, clusters)
 	for _, entry := range vor.Spec.Infrastructure {

@@ -18,11 +18,11 @@ import (
 // kubectl chroma render in plugin/cmd/root show the difference.
 func TestWholeReleaseIsUnchanged(t *testing.T) {
 	const want = "7a6a9b890d558e972bac0d212c35aa5447797c879b0005677e3d9754639038d7"
-	releases, err := Build(example(), config.New(), config.ShippedTemplate(), Capability{})
+	releases, err := Build(example(), config.New(valdv1.DefaultsOperator), config.ShippedTemplate(), Capability{})
 	if err != nil || len(releases) != 1 {
 		t.Fatalf("Build(...): %d releases, %v", len(releases), err)
 	}
-	text, err := yaml.Marshal(withoutCorrections(releases[0], example(), config.New()))
+	text, err := yaml.Marshal(withoutCorrections(releases[0], example(), config.New(valdv1.DefaultsOperator)))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -192,7 +192,7 @@ spec: {agent: {minReplicas: 3.0, hpa: {enabled: true}, resources: {requests: {cp
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			vor, with := example(), config.New()
+			vor, with := example(), config.New(valdv1.DefaultsOperator)
 			if tc.object != nil {
 				tc.object(vor)
 			}
@@ -260,7 +260,7 @@ func TestEachActiveClusterHasOneRelease(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			vor, with := example(), config.New()
+			vor, with := example(), config.New(valdv1.DefaultsOperator)
 			vor.Spec.Infrastructure, with.NodePool.RequireMatch = tc.entries, tc.match
 			releases, err := Build(vor, with, config.ShippedTemplate(), Capability{})
 			if (err == nil) != (tc.wantErr == "") || err != nil && !strings.Contains(err.Error(), tc.wantErr) {
@@ -303,7 +303,7 @@ func TestWrongOverlayNamesPath(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			_, err = Build(vor, config.New(), template, Capability{})
+			_, err = Build(vor, config.New(valdv1.DefaultsOperator), template, Capability{})
 			if err == nil || !strings.Contains(err.Error(), tc.want) {
 				t.Errorf("\n%s\nBuild(...): want %q, got %v", tc.reason, tc.want, err)
 			}
@@ -312,14 +312,14 @@ func TestWrongOverlayNamesPath(t *testing.T) {
 }
 
 func TestEmptyOverlayChangesNothing(t *testing.T) {
-	want, err := Build(example(), config.New(), config.ShippedTemplate(), Capability{})
+	want, err := Build(example(), config.New(valdv1.DefaultsOperator), config.ShippedTemplate(), Capability{})
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, text := range []string{"{}", "null", "{spec: {}}", "{metadata: {}}", "{notAField: 1}"} {
 		vor := example()
 		vor.Spec.VectorEngine.Vald.Overlay = overlay(t, text)
-		got, err := Build(vor, config.New(), config.ShippedTemplate(), Capability{})
+		got, err := Build(vor, config.New(valdv1.DefaultsOperator), config.ShippedTemplate(), Capability{})
 		if diff := cmp.Diff(want, got); diff != "" || err != nil {
 			t.Errorf("Build(overlay %s): %v, -want, +got:\n%s", text, err, diff)
 		}
@@ -341,7 +341,7 @@ spec:
 	}
 	vor := example()
 	vor.Spec.VectorEngine.Vald.Agent.PersistentVolume, vor.Spec.VectorEngine.Vald.Gateway.Ingress = nil, nil
-	releases, err := Build(vor, config.New(), template, Capability{})
+	releases, err := Build(vor, config.New(valdv1.DefaultsOperator), template, Capability{})
 	if err != nil || len(releases) != 1 {
 		t.Fatalf("Build(...): %d releases, %v", len(releases), err)
 	}

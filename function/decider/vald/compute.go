@@ -169,10 +169,10 @@ func (c computation) discoverer(general placement) map[string]any {
 		"resources":                 resources("200m", "65Mi", "600m", "200Mi"),
 		"topologySpreadConstraints": spread("discoverer"),
 	}
-	// Each node asks its own discoverer.
 	if c.vald.Discoverer.Kind == "DaemonSet" {
-		discoverer["serviceType"] = "NodePort"
-		discoverer["externalTrafficPolicy"] = "Local"
+		if c.config.Defaults != valdv1.DefaultsSafe {
+			discoverer["serviceType"], discoverer["externalTrafficPolicy"] = "NodePort", "Local"
+		}
 		discoverer["rollingUpdate"] = rollingUpdate(c.config.Networking.DiscovererDaemonSetMaxSurge, c.config.Networking.DiscovererDaemonSetMaxUnavailable)
 	}
 	general.on(discoverer)

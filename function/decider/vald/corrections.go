@@ -8,7 +8,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/decider/vald/values"
 )
 
-// This file has the only two differences from the ValdRelease of the Vald Operator. Both keep vectors from being lost.
+// This file corrects the ValdRelease of the Vald Operator, for each set of defaults.
 
 // safeRatio of a volume to the memory that its agent requests. A volume holds the last two saves, and agents have no memory limit.
 const safeRatio = 2.5
@@ -37,4 +37,12 @@ func withSaves(base, overlay values.Values, saveDuration string) values.Values {
 		return base
 	}
 	return base.With(values.SaveIntervalPath, saveDuration)
+}
+
+// withFittingTrafficPolicy leaves out the policy of a NodePort if the overlay gives the discoverer a ClusterIP. Kubernetes would refuse it.
+func withFittingTrafficPolicy(base, overlay values.Values) values.Values {
+	if overlay.Text("discoverer.serviceType", "") != "ClusterIP" {
+		return base
+	}
+	return release.Overlay(base, map[string]any{"discoverer": map[string]any{"externalTrafficPolicy": nil}})
 }

@@ -52,7 +52,7 @@ func TestExamplesGiveTheirReleases(t *testing.T) {
 			if err := runtime.DefaultUnstructuredConverter.FromUnstructured(content, &vor); err != nil {
 				t.Fatal(err)
 			}
-			releases, err := Build(&vor, config.New(), config.ShippedTemplate(), Capability{})
+			releases, err := Build(&vor, config.New(valdv1.DefaultsOperator), config.ShippedTemplate(), Capability{})
 			if err != nil {
 				t.Fatalf("%s: Build(...): %v", file, err)
 			}

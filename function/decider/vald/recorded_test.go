@@ -43,7 +43,7 @@ func readRecording(tb testing.TB, folder string) recording {
 	var document map[string]any
 	decodeFile(tb, filepath.Join(folder, "config.yaml"), &document)
 	var err error
-	if r.config, err = config.Parse(document, settings.ValdEnvironment{}); err != nil {
+	if r.config, err = config.Parse(valdv1.DefaultsOperator, document, settings.ValdEnvironment{}); err != nil {
 		tb.Fatalf("cannot read the configuration of %s: %v", folder, err)
 	}
 

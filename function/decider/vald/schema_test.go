@@ -197,7 +197,7 @@ func drawConfig(t *rapid.T) config.Config {
 		},
 		"networking": map[string]any{"enable_ingress": rapid.Bool().Draw(t, "enable_ingress"), "gateway_ingress_annotations": map[string]any{"a": "b"}},
 	}}
-	with, err := config.Parse(document, settings.ValdEnvironment{})
+	with, err := config.Parse(valdv1.DefaultsOperator, document, settings.ValdEnvironment{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -215,7 +215,7 @@ func FuzzBuildWithOverlay(f *testing.F) {
 	f.Fuzz(func(t *testing.T, raw []byte) {
 		vor := example()
 		vor.Spec.VectorEngine.Vald.Overlay = &apiextensionsv1.JSON{Raw: raw}
-		releases, err := Build(vor, config.New(), config.ShippedTemplate(), Capability{})
+		releases, err := Build(vor, config.New(valdv1.DefaultsOperator), config.ShippedTemplate(), Capability{})
 		if err != nil {
 			return
 		}
@@ -245,7 +245,7 @@ func FuzzBuild(f *testing.F) {
 		if err := json.Unmarshal(raw, &vor); err != nil {
 			return
 		}
-		with := config.New()
+		with := config.New(valdv1.DefaultsOperator)
 		with.NodePool.AgentPodsPerNode, with.PersistentVolume.BufferRatio = perNode, ratio
 		first, err := Build(&vor, with, config.ShippedTemplate(), Capability{})
 		second, again := Build(&vor, with, config.ShippedTemplate(), Capability{})

@@ -40,7 +40,7 @@ func TestSizeOf(t *testing.T) {
 			entry := valdv1.Infrastructure{NodePools: map[string]valdv1.NodePool{
 				"general": {Replicas: 1, MachineResource: valdv1.MachineResource{CPU: tc.cpu, Memory: tc.memory}},
 			}}
-			with := config.New()
+			with := config.New(valdv1.DefaultsOperator)
 			with.NodePool.AgentPodsPerNode, with.PersistentVolume.MinSizeBytes, with.PersistentVolume.BufferRatio = tc.perNode, tc.minSize, tc.ratio
 			want := Size{Agents: tc.perNode, CPULimit: tc.limit, CPURequest: tc.request, Memory: tc.mem, Volume: tc.volume}
 			if diff := cmp.Diff(want, SizeOf(entry, &valdv1.PersistentVolume{Enabled: true}, with)); diff != "" {
@@ -67,7 +67,7 @@ func TestAgentPool(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			got := SizeOf(valdv1.Infrastructure{NodePools: tc.pools}, nil, config.New())
+			got := SizeOf(valdv1.Infrastructure{NodePools: tc.pools}, nil, config.New(valdv1.DefaultsOperator))
 			if got.Agents != tc.agents || got.CPULimit != tc.limit || got.Volume != "" {
 				t.Errorf("\n%s\nSizeOf(...): want %d agents with at most %s, got %+v", tc.reason, tc.agents, tc.limit, got)
 			}
@@ -84,7 +84,7 @@ func TestSizesFitTheMachine(t *testing.T) {
 		// Beyond 2^53 thousandths of a core float64 is not exact; no machine is.
 		cores := rapid.SampledFrom([]string{"", "m", "k", "e3", "E-1"})
 		cpu, memory := number.Draw(t, "cpu")+cores.Draw(t, "cpu suffix"), number.Draw(t, "memory")+suffix.Draw(t, "memory suffix")
-		with := config.New()
+		with := config.New(valdv1.DefaultsOperator)
 		with.NodePool.AgentPodsPerNode = rapid.Int64Range(0, 20).Draw(t, "pods")
 		with.PersistentVolume.BufferRatio = rapid.Float64Range(0, 10).Draw(t, "ratio")
 		entry := valdv1.Infrastructure{

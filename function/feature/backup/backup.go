@@ -82,6 +82,8 @@ type Server struct {
 	Restoring bool
 	// Restore is the last one, or nil.
 	Restore *chroma.RestoreStatus
+	// Alarm is a backup that this restore has just brought back, and that reports a loss. It can be nil.
+	Alarm *chroma.BackupStatus
 	// Source is that of the spec, or nil.
 	Source *chroma.BackupSource
 }
@@ -172,7 +174,7 @@ func (b Backups) Decide(in feature.Input, server Server, remembered Attempts) (f
 	if b.Table().Wants(chroma.RoleReplacementBackup) {
 		resources = append(resources, b.planReplacementJob(server))
 	}
-	result, attempts := feature.Result{Resources: in.Writable(resources...)}, b.attempts(remembered, in.Now)
+	result, attempts := feature.Result{Resources: in.Writable(resources...)}, b.attempts(remembered.With(in.Now, server.Alarm), in.Now)
 	attempts.Complete = b.restored(server).EndLoss(attempts.Complete)
 	result.Questions = nodes.Questions(b.pods...)
 	if len(b.jobsWithoutPod()) > 0 {

@@ -1,8 +1,3 @@
-// Package clients issues a token for each entry of spec.access.clients, and composes a Secret for its application.
-//
-// One Secret is the only record of the tokens, and the server mounts it. A token is random, and exists only while that Secret has it, so a
-// revoked token cannot be computed again. Each write names the resourceVersion that it has seen: the API server refuses a decision from an
-// outdated cache. The Secret of an application only gets a token that was observed in that record.
 package clients
 
 import (

@@ -37,7 +37,7 @@ func (d decision) planDeployment() deploymentPlan {
 	}
 	wanted := &Deployment{
 		Name: g.Name, Namespace: g.Namespace, Spec: *g.Spec, Server: d.server.Spec, Access: g.Access, Agent: g.Agent,
-		Security: g.Security, Distributed: g.Distributed, Backlog: g.Backlog,
+		Security: g.Security, Distributed: g.Distributed,
 	}
 	wanted.Agent.Image = workload.AgentImage(g.Agent, d.Names)
 	if g.Agent.Disabled || wanted.Agent.Image == "" {
@@ -51,6 +51,9 @@ func (d decision) planDeployment() deploymentPlan {
 	var running int32
 	if live != nil {
 		running = ptr.Deref(live.Spec.Replicas, 1)
+		if g.KeepsAgent {
+			wanted.keepGuardOf(live)
+		}
 		wanted.ignoresZones = staysWithoutZones(live, wanted.Agent.Image)
 	}
 	// Stopping Pods still count for a quota, so a rollout to larger Pods needs room for all of them.

@@ -37,8 +37,8 @@ type Gateway struct {
 	Service, ServiceRole string
 	// Distributed says that the server is the frontend of a distributed Chroma.
 	Distributed bool
-	// Backlog is how many bytes of large records each Pod lets wait for the compactor. Zero: no limit.
-	Backlog int
+	// KeepsAgent says that running Pods must keep their image, because the frontends do not check writes yet.
+	KeepsAgent bool
 	// Spec is nil if the user wants no gateway.
 	Spec *chroma.Gateway
 	// Access is what the running server checks. Nil: it is open to everyone.

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 	"unicode"
@@ -60,8 +59,8 @@ type Deployment struct {
 	Security settings.Security
 	// Distributed says that the server is the frontend of a distributed Chroma.
 	Distributed bool
-	// Backlog is how many bytes of large records each Pod lets wait for the compactor. Zero: no limit.
-	Backlog int
+	// keptVariables are those of an earlier agent.
+	keptVariables []corev1.EnvVar
 	// ignoresZones leaves out the rule that spreads the Pods over zones.
 	ignoresZones bool
 }
@@ -122,8 +121,8 @@ func (d Deployment) Template() *applycorev1.PodTemplateSpecApplyConfiguration {
 		Server: server, HoldTimeout: &hold, Distributed: d.Distributed,
 		Tokens: folders.Tokens, LimitedTokens: folders.LimitedTokens, IssuedTokens: folders.IssuedTokens, Certificate: folders.Certificate,
 	})...)
-	if d.Backlog > 0 {
-		container.WithEnv(applycorev1.EnvVar().WithName(arguments.VariableBacklog).WithValue(strconv.Itoa(d.Backlog)))
+	for _, variable := range d.keptVariables {
+		container.WithEnv(applycorev1.EnvVar().WithName(variable.Name).WithValue(variable.Value))
 	}
 	if config := d.Server.Config; config != nil && len(config.CORSAllowOrigins) > 0 {
 		container.WithEnv(originsVariable(config.CORSAllowOrigins))

@@ -11,3 +11,15 @@ import (
 func staysWithoutZones(live *appsv1.Deployment, image string) bool {
 	return ptr.Deref(live.Spec.Template.Spec.Affinity, corev1.Affinity{}).PodAntiAffinity == nil && imageOf(live) == image
 }
+
+// keepGuardOf a running Deployment. An earlier agent checks the writes to distributed Chroma in the gateway, and a new one only in the frontends.
+func (d *Deployment) keepGuardOf(live *appsv1.Deployment) {
+	d.Agent.Image = imageOf(live)
+	for _, container := range live.Spec.Template.Spec.Containers {
+		for _, variable := range container.Env {
+			if variable.Name == "COMPACTOR_BACKLOG" {
+				d.keptVariables = append(d.keptVariables, variable)
+			}
+		}
+	}
+}

@@ -144,6 +144,9 @@ func (r Restore) afterSuccess(message string) Restore {
 	if len(result.Agents) > 0 {
 		r.status.Agents, message = &result.Agents, result.Message
 	}
+	if result.Alarm != nil {
+		r, message = r.keepAlarm(result.Alarm), result.Message
+	}
 	switch phase := r.status.Phase; {
 	case message == "":
 	case phase == chroma.RestoreWriting && request.Choice.All():

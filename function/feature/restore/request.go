@@ -77,19 +77,30 @@ func (r Restore) request() chroma.RestoreRequest {
 			ServiceAccountName: from.ServiceAccountName, PodMetadata: from.PodMetadata, Resources: from.Resources,
 		}
 	case r.status.ID == chroma.RestoreOnCreate, r.status.ID == chroma.RestoreEmptied, r.status.ID == chroma.RestoreInterrupted:
-		name := r.Object.Name
-		if r.Kind == backup.Vald {
-			name = arguments.ValdBackupName(name)
-		}
-		request = chroma.RestoreRequest{
-			Of: r.Object.Namespace + "/" + name, Snapshot: latest, RepositorySecret: own.RepositorySecret.Name,
-		}
+		request = chroma.RestoreRequest{Of: r.ownBackups(), Snapshot: latest, RepositorySecret: own.RepositorySecret.Name}
 	}
 	if request.ServiceAccountName == "" && request.PodMetadata.OrEmpty().IsEmpty() { // An identity needs both parts.
 		request.ServiceAccountName, request.PodMetadata = own.ServiceAccountName, own.PodMetadata
 	}
 	request.Resources = cmp.Or(request.Resources, own.Resources)
 	return request
+}
+
+// ownBackups is the name under which a repository has the backups of the object.
+func (r Restore) ownBackups() string {
+	if r.Kind == backup.Vald {
+		return r.Object.Namespace + "/" + arguments.ValdBackupName(r.Object.Name)
+	}
+	return r.Object.Namespace + "/" + r.Object.Name
+}
+
+// keepAlarm of a restored backup, which can be nil, if the next backup of the object would raise it again.
+func (r Restore) keepAlarm(restored *chroma.BackupStatus) Restore {
+	request := r.request()
+	if r.Backup != nil && request.RepositorySecret == r.Backup.RepositorySecret.Name && request.Of == r.ownBackups() {
+		r.alarm = restored
+	}
+	return r
 }
 
 // restoreCommand returns the command for a request. On a single node it ends with a backup, so the next disaster has no doubt.

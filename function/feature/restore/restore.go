@@ -35,6 +35,8 @@ type Memory struct {
 	NextID string
 	// Hibernated says that the server runs only for a restore. It is not stored.
 	Hibernated bool
+	// Alarm is a backup of this object that was just restored, and that reports a loss. It is stored as the last backup.
+	Alarm *chroma.BackupStatus
 }
 
 // HoldsBackups says whether a backup could save half of the data, or delete the backup that is restored.
@@ -78,6 +80,7 @@ type Restore struct {
 	// status and nextID follow the steps of this reconciliation. Without an ID, there never was a restore.
 	status chroma.RestoreStatus
 	nextID string
+	alarm  *chroma.BackupStatus
 	// pods by role.
 	pods map[string]corev1.Pod
 	// composedMark is the ConfigMap with the mark, if this object has it.
@@ -155,7 +158,7 @@ func (r Restore) statusCopy() string {
 func (r Restore) Memory() Memory {
 	switch {
 	case r.status.ID != "":
-		return Memory{Status: &r.status, NextID: r.nextID, Hibernated: r.Hibernated}
+		return Memory{Status: &r.status, NextID: r.nextID, Hibernated: r.Hibernated, Alarm: r.alarm}
 	case r.Backup != nil && r.origin == Unknown: // With its first ID, the object would no longer be new.
 		return Memory{NextID: r.Remembered.NextID}
 	}

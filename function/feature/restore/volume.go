@@ -111,6 +111,7 @@ func (r Restore) fill(v Volume) Restore {
 		r.status.Snapshot = result.Snapshot
 		return r.enter(chroma.RestoreWriting, "")
 	}
+	r = r.keepAlarm(result.Alarm)
 	if r.status.Message = cmp.Or(r.status.Message, result.Message); !v.Ready {
 		return r
 	}

@@ -145,7 +145,7 @@ func validatePVC(key Key, before, after *unstructured.Unstructured) error {
 		return nil
 	case !bound, !sameExcept(old, spec, slices.Concat(changeable, []string{"resources"})...):
 		return NewInvalid(key, "spec: Forbidden: spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims")
-	case greater(untyped.Text(before, "status", "capacity", "storage"), size):
+	case greater(untyped.Text(before, "spec", "resources", "requests", "storage"), size) && !greater(size, untyped.Text(before, "status", "capacity", "storage")):
 		return NewInvalid(key, "spec.resources.requests.storage: Forbidden: field can not be less than status.capacity")
 	}
 	return nil

@@ -9,7 +9,6 @@ import (
 	"github.com/function-chroma/function-chroma/internal/compatibility"
 	"github.com/function-chroma/function-chroma/internal/sizing"
 	"github.com/function-chroma/function-chroma/internal/transfer"
-	"github.com/function-chroma/function-chroma/internal/transfer/chromaapi/filters"
 )
 
 // Admit says what becomes of a collection on this server.
@@ -47,9 +46,6 @@ func admit(can abilities, desired transfer.Collection, existing *transfer.Collec
 	}
 	out.Refusal, out.Changes, out.Same = refusal(can, desired, existing), changes(can, want, existing), sameIn(chosen)
 	wasDistributed := desired.Distributed || want.SPANN != nil // An older backup has only the second sign.
-	if wasDistributed != can.distributed() {
-		out.Survey = &filters.Survey{}
-	}
 	out.CannotHold = func(record transfer.Record) string {
 		switch {
 		case can.distributed() && !wasDistributed && textSize(record) > largestWrite:

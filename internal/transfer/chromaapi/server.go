@@ -124,7 +124,7 @@ func (s *Server) tooOld(ctx context.Context) error {
 		return nil
 	}
 	return fmt.Errorf("the server is Chroma %s, whose API is too old for a copy. "+
-		"Stop it, and move its files instead, as docs/guides/restore.md says in \"Move the files of another server\"", version[1])
+		"Stop it, and move its files instead, as docs/guides/copy.md says in \"Move the files of another server\"", version[1])
 }
 
 // probe finds out what the server does not say about itself. Neither request can change anything: one names no record and

@@ -1,4 +1,3 @@
-// Package paging lists all items of a server that has only pages by offset, while clients change the list.
 package paging
 
 import (

@@ -14,7 +14,7 @@ import (
 func (w *writer) Close(ctx context.Context) error {
 	const rounds = 3
 	for round := 1; ; round++ {
-		if err := w.settle(ctx); err != nil {
+		if err := w.agents.settle(ctx); err != nil {
 			return err
 		}
 		all := &listing{}
@@ -101,11 +101,18 @@ func emptiest(load []int64, except []int) int {
 }
 
 // settle lets all agents index and save.
-func (w *writer) settle(ctx context.Context) error {
-	w.agents.each(func(_ int, m *member) {
-		w.agents.call(ctx, m, m.indexAndSave)
-	})
-	return errors.Join(ctx.Err(), w.agents.failures())
+func (r *reader) settle(ctx context.Context) error {
+	r.each(func(_ int, m *member) { r.call(ctx, m, m.indexAndSave) })
+	return errors.Join(ctx.Err(), r.failures())
+}
+
+// Save lets the agents that answer index and save all that they have now. Clients may go on writing.
+func (s *Store) Save(ctx context.Context) error {
+	found := s.findAgents(ctx)
+	for i := range found.agents {
+		found.agents[i].inUse = true
+	}
+	return newReader(found, s.timing, s.timing.read).settle(ctx)
 }
 
 // A finalError is a failure of an agent that no retry fixes.

@@ -195,7 +195,7 @@ func (a *agent) identify(ctx context.Context) error {
 		return fmt.Errorf("%s has %d indexes, so it is not an agent", a.address, len(indexes))
 	}
 	for name, index := range indexes {
-		a.name, a.index = name, index
+		a.name, a.index = name, index.Property
 	}
 	return err
 }

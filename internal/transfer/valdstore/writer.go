@@ -60,7 +60,7 @@ func (s *Store) newWriter(ctx context.Context, of *fleet) (*writer, error) {
 	// While a removal waits for the next indexing, an agent accepts and ignores a vector with an older timestamp.
 	for _, count := range w.agents.counts(ctx) {
 		if count.Uncommitted > 0 {
-			return w, w.settle(ctx)
+			return w, w.agents.settle(ctx)
 		}
 	}
 	return w, w.agents.failures()

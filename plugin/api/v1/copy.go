@@ -55,7 +55,7 @@ type CopiedCollection struct {
 	OtherMetadata bool `json:"otherMetadata,omitempty"`
 	// The settings that the target does not keep, in sentences.
 	Changes []string `json:"changes,omitempty"`
-	// The answers that may differ in the target, like those of filters, in sentences.
+	// The warnings about the collection, in sentences.
 	Warnings []string `json:"warnings,omitempty"`
 	// What the searches after the copy have shown: Same, Different, or Skipped (no record to compare).
 	Searches string `json:"searches,omitempty"`

@@ -32,7 +32,7 @@ type Writes struct {
 	Tenant string `json:"tenant"`
 	// The database of the collection.
 	Database string `json:"database"`
-	// The current name of the collection.
+	// The current name of the collection, or its last one.
 	Collection string `json:"collection"`
 	// The first second of the interval.
 	Begin string `json:"begin"`
@@ -46,8 +46,12 @@ type Writes struct {
 	Changed int64 `json:"changed"`
 	// How many records were deleted.
 	Deleted int64 `json:"deleted"`
+	// Set if this item is the deletion of the whole collection: collection, or database if it was deleted with its database.
+	Dropped string `json:"dropped,omitempty"`
+	// Whether the history lacks the records of that collection, so that only an earlier backup can have them.
+	Forgotten bool `json:"forgotten,omitempty"`
 	// The second before the first write. Missing if the history does not have this second.
 	Before string `json:"before,omitempty"`
-	// The command that restores this second into a new Chroma. It needs spec.backup.
+	// The command that restores this second into a new Chroma, or that brings a deleted collection or database back. It needs spec.backup.
 	Restore string `json:"restore,omitempty"`
 }

@@ -42,7 +42,7 @@ type Status struct {
 	Endpoint string `json:"endpoint,omitempty"`
 	// Who can use the server.
 	Access string `json:"access,omitempty"`
-	// Who can connect to a Chroma.
+	// Who can connect to a Chroma, or to the Vald in this cluster.
 	Network *Network `json:"network,omitempty"`
 	// The entries in the Secrets with tokens that the agent ignores. Missing if the user cannot read the Secrets.
 	InvalidClients []Client `json:"invalidClients,omitempty"`
@@ -223,6 +223,8 @@ type Volume struct {
 	DeletedIndexMemory int64 `json:"deletedIndexMemory,omitempty"`
 	// Up to ten collections that need the most memory. Missing with onlyTotals.
 	Largest []CollectionSize `json:"largest,omitempty"`
+	// Each tenant that has collections, by its memory. Missing with onlyTotals.
+	Tenants []TenantSize `json:"tenants,omitempty"`
 	// The memory limit of the server's container, in bytes. Missing if it has none.
 	MemoryLimit int64 `json:"memoryLimit,omitempty"`
 	// Whether the server with all indexes needs more than 80 % of its memory limit.
@@ -233,6 +235,20 @@ type Volume struct {
 	NearOpenFilesLimit bool `json:"nearOpenFilesLimit,omitempty"`
 	// Whether vectors can be old or torn. Before this server started, the agent found or suspected a damaged index, or a log that had lost writes.
 	SuspectVectors bool `json:"suspectVectors,omitempty"`
+}
+
+// TenantSize says how much a tenant uses.
+type TenantSize struct {
+	// The name of the tenant.
+	Name string `json:"name"`
+	// The number of its collections.
+	Collections int64 `json:"collections"`
+	// The number of its records.
+	Records int64 `json:"records"`
+	// An estimate of the memory that its indexes need, in bytes.
+	Memory int64 `json:"memory"`
+	// An estimate of the space that its indexes, records and history take on the volume, in bytes.
+	Disk int64 `json:"disk"`
 }
 
 // CollectionSize says how large a collection is.

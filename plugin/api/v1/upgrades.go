@@ -159,7 +159,7 @@ type UpgradeResult struct {
 	From string `json:"from,omitempty"`
 	// The new image.
 	To string `json:"to,omitempty"`
-	// Pending, Started, Upgraded, Current, Skipped, Refused, Unknown or Failed. [Upgrades](upgrades.md#results-of-an-upgrade-of-many) explains them.
+	// Pending, Started, Upgraded, Current, Skipped, Refused, Unknown or Failed. [Operate](../guides/operate.md#upgrade-many-chromas) explains them.
 	State UpgradeState `json:"state"`
 	// Whether requests wait or fail while the server restarts. Missing if this command does not restart the server.
 	Clients *Clients `json:"clients,omitempty"`

@@ -53,6 +53,7 @@ Columns that do not fit into 120 characters follow their row on an indented line
 		},
 	}
 	factory.AllNamespacesFlag(command.Flags(), &all)
+	f.AddNoHeadersFlag(command.Flags())
 	factory.OutputFlag(command.Flags(), &output)
 	return command
 }
@@ -107,6 +108,13 @@ func printLast(ctx context.Context, f factory.Factory, client *cluster.Client, n
 
 // printTable keeps the name, the ID and the time of a backup in its row, however long the other cells are.
 func printTable(f factory.Factory, rows [][]string) error {
+	if *f.NoHeaders { // A script wants one line for each backup.
+		cells := make([][]terminal.Cell, len(rows))
+		for i, row := range rows {
+			cells[i] = terminal.Plain(row...)
+		}
+		return f.Table(cells)
+	}
 	return terminal.FoldedTable(f.Streams.Out, rows, "COVERS", "CONTENTS", "IMAGE", "METHOD", "SCHEDULE", "PROVEN")
 }
 

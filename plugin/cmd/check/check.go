@@ -3,6 +3,7 @@ package check
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -57,7 +58,8 @@ It also counts the Pods and Secrets of the cluster, and warns if Crossplane has 
 Otherwise, check what a Chroma needs: the definitions, the permissions of Crossplane, the function, and the StorageClass. If Crossplane
 lacks a permission, reconciliation hangs silently. If Crossplane has not applied a definition, a dry run shows why.
 
-The command fails for a full volume, a reached ceiling or a recent kill, which the condition CapacityAvailable reports.
+The command fails for a server that is down, for damaged or outdated data, and for a server that is open although it should have tokens.
+It fails for a full volume, a reached ceiling or a recent kill, which the condition CapacityAvailable reports.
 It also fails while the agent refuses all writes, for example after an error of the disk.
 It fails if the function cannot write a Secret for spec.access.clients.
 It says who can connect, but cannot tell whether the network of the cluster enforces NetworkPolicies.
@@ -72,7 +74,7 @@ and checks that the Service for clients leads only to these Pods.
 
 For a distributed Chroma, it checks the CPUs of the nodes, and prints what the function has found about Postgres and the bucket.
 Then it writes, reads and removes a record through a frontend, in a collection of its own. With --deep, it searches each
-collection, and names the keys in a sample of 1,000 records whose values distributed Chroma filters wrongly.
+collection.
 
 For a ValdOperatorRelease, it checks the deployment, the Pods and the metrics API. It compares the index of each agent with the
 ValdRelease. Then it inserts, reads and removes a vector through the gateway. It cannot reach a Vald in another cluster.
@@ -151,7 +153,6 @@ func (c *checker) running(ctx context.Context, argument string) error {
 	if !v.Replaced.None() {
 		c.addf("Objects", failed, "%s", v.Replaced.With(finding.Facts{"namespace": v.Namespace()}).Message())
 	}
-	c.lostNode(v)
 	c.restore(v)
 	v.ReadVolume(ctx, client)
 	c.fault(v)
@@ -161,6 +162,7 @@ func (c *checker) running(ctx context.Context, argument string) error {
 		c.componentSpread(ctx, v)
 		v.ReadFrontend(ctx, client)
 	}
+	c.health(v)
 	c.needs(ctx, v.Object)
 	v.ReadPolicies(ctx, client)
 	c.network(v)
@@ -189,6 +191,9 @@ func (c *checker) running(ctx context.Context, argument string) error {
 // planned Chromas in files.
 func (c *checker) planned(ctx context.Context) error {
 	client, namespace, err := c.factory.ClientAndNamespace()
+	if errors.Is(err, factory.ErrNoKubeconfig) {
+		return fmt.Errorf("%w. To check files without a cluster: kubectl chroma lint FILE", err)
+	}
 	if err != nil {
 		return err
 	}
@@ -209,8 +214,7 @@ func (c *checker) planned(ctx context.Context) error {
 func (c *checker) needs(ctx context.Context, object *unstructured.Unstructured) {
 	distributed := live.Text(object, "spec", "mode") == string(chroma.ModeDistributed)
 	_, gateway, _ := unstructured.NestedFieldNoCopy(object.Object, "spec", "gateway")
-	hasProfile := live.Text(object, "spec", "distributed", "profile") != ""
-	c.permissions(ctx, distributed, gateway || hasProfile)
+	c.permissions(ctx, distributed, gateway || distributed)
 	if !distributed {
 		c.kubernetes(ctx)
 		c.storageClass(ctx, live.Text(object, "spec", "storage", "storageClass"))

@@ -109,13 +109,6 @@ func (c *checker) conditions(v *live.View) {
 	}
 }
 
-// lostNode fails although a write can work: the other Pods can have taken over only a part of the work.
-func (c *checker) lostNode(v *live.View) {
-	if server := live.ConditionOf(v.Reported(), string(finding.ServerReady)); server.Reason == string(finding.NodeLost) {
-		c.addf(server.Type, failed, "%s: %s", server.Reason, server.Message)
-	}
-}
-
 // nodes with AVX-512. The published images of the workers need it, and exit with code 132 on other nodes.
 func (c *checker) nodes(ctx context.Context) {
 	const name, label = "AVX-512", "feature.node.kubernetes.io/cpu-cpuid.AVX512F"

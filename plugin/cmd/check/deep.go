@@ -33,9 +33,6 @@ func (c *checker) collections(ctx context.Context, v *live.View) {
 		case ctx.Err() != nil:
 			c.addf(name, skipped, "interrupted")
 			return
-		case err == nil && v.Distributed():
-			c.filters(ctx, collection)
-			continue
 		case err == nil, isRefusal && refusal.Code == http.StatusNotFound: // Deleted in the meantime.
 			continue
 		case exit.CodeOf(err) == exit.TimedOut:

@@ -14,7 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/words"
 )
 
-// What Crossplane needs, in bytes. docs/start/sizing.md has the same figures.
+// What Crossplane needs, in bytes.
 const (
 	mebibyte = 1 << 20
 	gibibyte = 1 << 30

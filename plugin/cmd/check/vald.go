@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/decider/vald/values"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/finding"
@@ -29,6 +28,7 @@ func (c *checker) vald(ctx context.Context, argument string) error {
 	c.function(ctx, v)
 	c.restore(v)
 	c.valdConditions(v)
+	c.network(v)
 	if remote := v.RemoteValds(); len(remote) > 0 {
 		c.addf("Other clusters", skipped, "the plugin cannot reach the agents and the gateway in %s. "+
 			"To check the metrics API, in each of these clusters: kubectl get --raw %s", finding.Few(remote), valdprobe.MetricsPath)
@@ -44,7 +44,7 @@ func (c *checker) vald(ctx context.Context, argument string) error {
 		return nil
 	}
 	agents := local.Agents(ctx, client)
-	c.agents(agents, local.Values.Index(), finding.Facts{"name": v.Name(), "namespace": v.Namespace()})
+	c.agents(agents, local.Values, finding.Facts{"name": v.Name(), "namespace": v.Namespace()})
 	switch lost, logErr := v.LostIndex(ctx, client, local, agents), valdprobe.UnreadLog(agents); {
 	case lost.Reason == finding.AgentLostIndex:
 		c.addf("Indexes", failed, "%s", lost.Message())
@@ -104,8 +104,9 @@ func (c *checker) metrics(ctx context.Context, namespace string) {
 	}
 }
 
-func (c *checker) agents(agents []valdprobe.Agent, wanted valdv1.Index, release finding.Facts) {
+func (c *checker) agents(agents []valdprobe.Agent, deployed values.Values, release finding.Facts) {
 	const name = "Agents"
+	wanted, unused := deployed.Index(), valdprobe.UnusedSettings(agents, deployed)
 	switch other, err := valdprobe.OtherIndex(agents, wanted), valdprobe.Unanswered(agents); {
 	case len(agents) == 0:
 		c.addf(name, failed, "no agent has a Pod")
@@ -117,6 +118,8 @@ func (c *checker) agents(agents []valdprobe.Agent, wanted valdv1.Index, release 
 		c.addf(name, failed, "%v", err)
 	case slices.ContainsFunc(agents, func(agent valdprobe.Agent) bool { return agent.Index == nil }):
 		c.addf(name, warning, "each agent answers, but some do not describe their index")
+	case !unused.None():
+		c.addf(name, warning, "%s", unused.With(release).Message())
 	default:
 		c.addf(name, passed, "each agent has dimension %d, distanceType %s and objectType %s",
 			wanted.Dimension, wanted.DistanceType, wanted.ObjectType)

@@ -31,7 +31,7 @@ func (c *checker) writes(ctx context.Context, v *live.View) {
 		c.addf(name, failed, "Service %s %s. To see why: kubectl chroma status %s -n %s", v.ServerService(), fault, v.Name(), v.Namespace())
 		return
 	}
-	collection := fmt.Sprintf("kubectl-chroma-check-%d", v.Now.UnixNano())
+	collection := fmt.Sprint(live.TestCollectionPrefix, v.Now.UnixNano())
 	path := "/tenants/" + live.DefaultTenant + "/databases/default_database/collections"
 	records, err := c.record(ctx, path, collection)
 	if err == nil && v.Distributed() {

@@ -16,9 +16,11 @@ import (
 	"github.com/function-chroma/function-chroma/function/decider/singlenode"
 	"github.com/function-chroma/function-chroma/function/decider/singlenode/objects"
 	"github.com/function-chroma/function-chroma/function/feature/compaction"
+	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/live"
@@ -29,6 +31,8 @@ import (
 type options struct {
 	change.Options
 	removeFolders bool
+	// isFixed says that the StorageClass cannot expand the volume.
+	isFixed bool
 	// volume as it was explained to the user. The explanation stays the same while clients write.
 	volume *report.Volume
 }
@@ -79,7 +83,9 @@ func (o *options) decide(ctx context.Context, v *live.View) (change.Action, erro
 	if err := o.readVolume(ctx, v); err != nil {
 		return change.Action{}, err
 	}
-	if err := whyNotCompact(v, *o.volume); err != nil {
+	class, unread := o.Cluster.Find(ctx, cluster.StorageClass(), "", live.Text(v.PVC, "spec", "storageClassName"))
+	o.isFixed = unread == nil && !untyped.At[bool](class, "allowVolumeExpansion") // Most classes can expand, so that is the guess without a permission.
+	if err := whyNotCompact(v, *o.volume, o.isFixed); err != nil {
 		return change.Action{}, err
 	}
 	request := newRequest(v)
@@ -214,7 +220,7 @@ func (o *options) tellResult(v *live.View, result chroma.CompactResult) error {
 		if v.Volume != nil {
 			volume = *v.Volume
 		}
-		return exit.Errorf(exit.Refused, "%s\n%s", text, enlarge(v, volume, result.Needed))
+		return exit.Errorf(exit.Refused, "%s\n%s", text, enlarge(v, volume, result.Needed, o.isFixed))
 	case chroma.CompactIncomplete:
 		code = exit.Unhealthy
 		if v.Volume != nil && v.Volume.Compact != nil {

@@ -30,7 +30,7 @@ const whatRemains = "Earlier backups keep the deleted data until spec.backup.kee
 	"and in a versioned bucket until their old versions expire. The free blocks of the disk are not overwritten."
 
 // whyNotCompact says why a restart would compact nothing. Nil: no obstacle is known.
-func whyNotCompact(v *live.View, volume report.Volume) error {
+func whyNotCompact(v *live.View, volume report.Volume, isFixed bool) error {
 	refuse := func(why string) error {
 		return exit.Errorf(exit.Refused, "cannot compact %s, so nothing was changed. %s", change.Name(v.Object), why)
 	}
@@ -42,7 +42,7 @@ func whyNotCompact(v *live.View, volume report.Volume) error {
 			return nil
 		}
 		return refuse(fmt.Sprintf("It needs %s of free space, and the volume has %s.\n%s",
-			words.Size(estimate.Needs), words.Size(volume.Free), enlarge(v, volume, estimate.Needs)))
+			words.Size(estimate.Needs), words.Size(volume.Free), enlarge(v, volume, estimate.Needs, isFixed)))
 	}
 	product, number := volume.Product, volume.Version
 	if product == "" {
@@ -58,8 +58,14 @@ func whyNotCompact(v *live.View, volume report.Volume) error {
 }
 
 // enlarge says how the volume gets this much free space.
-func enlarge(v *live.View, volume report.Volume, needed int64) string {
+func enlarge(v *live.View, volume report.Volume, needed int64, isFixed bool) string {
 	const gibibyte = 1 << 30
+	switch {
+	case live.SharesDisk(volume.Size, live.Text(v.PVC, "spec", "resources", "requests", "storage"), live.Text(v.PVC, "status", "capacity", "storage")):
+		return "The volume shares its disk, so a larger PVC would change nothing. Make room on that disk, and then try again."
+	case isFixed:
+		return "Its StorageClass cannot expand it. Move the data to a larger volume, and then try again. For the steps: kubectl chroma explain VolumeCannotGrow"
+	}
 	present, _ := live.VolumeSizes(v.Chroma)
 	now := max(volume.Size, present.Value())
 	for _, text := range []string{

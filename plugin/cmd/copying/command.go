@@ -25,6 +25,8 @@ type options struct {
 	onlyMissing, deleteSurplus, compareOnly, allTenants, asJob bool
 	agentImage, output                                         string
 
+	// restores says that the command restore runs the copy, and has asked its own question.
+	restores    bool
 	choiceFlags []string
 	tenants     knownTenants
 	// typed has the words after the name of the command.
@@ -136,7 +138,7 @@ func (o *options) validate(ctx context.Context, flags *pflag.FlagSet, args []str
 // engine returns the options of the engine.
 func (o *options) engine() transfer.Options {
 	engine, _ := transfer.OptionsOf(o.choice.Choice) // It is validated.
-	engine.OnlyMissing, engine.Delete, engine.DryRun, engine.Confirmed = o.onlyMissing, o.deleteSurplus, o.compareOnly, o.Yes
+	engine.OnlyMissing, engine.Delete, engine.DryRun, engine.Confirmed = o.onlyMissing, o.deleteSurplus, o.compareOnly, o.Yes || o.restores
 	engine.Suspicion = reportedDamage(o.source.view)
 	if o.source.vald != nil {
 		engine.Suspicion = o.source.vald.suspicion()

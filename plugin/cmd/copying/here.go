@@ -34,6 +34,9 @@ func (o *options) here(ctx context.Context) error {
 		return err
 	}
 	defer disconnectTarget()
+	if err := o.refuseNamesakes(ctx, source); err != nil {
+		return err
+	}
 	return o.transfer(ctx, source, target, say)
 }
 

@@ -152,7 +152,7 @@ func outcome(report transfer.Report, result v1.CopyResult, asked transfer.Option
 		lines = append(lines, "A suspect collection overwrites and deletes nothing in the target.")
 	}
 	if !asked.Delete && sum.Surplus > 0 && !suspect {
-		lines = append(lines, fmt.Sprintf("The target keeps %s that the source lacks. To delete such records, use --delete.", words.Count(sum.Surplus, "record")))
+		lines = append(lines, fmt.Sprintf("The target keeps %s that the source lacks.", words.Count(sum.Surplus, "record")))
 	}
 	if asked.Delete && report.Applied && sum.Deleted < sum.Surplus && report.HasFailure() {
 		lines = append(lines, "--delete deletes nothing in a collection with a failure.")

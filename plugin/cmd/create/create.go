@@ -2,6 +2,7 @@
 package create
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -20,13 +21,15 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/render"
+	"github.com/function-chroma/function-chroma/plugin/terminal"
 )
 
 type options struct {
 	change.Options
-	wish  wish
-	apply bool
-	files render.Files
+	wish   wish
+	apply  bool
+	output string
+	files  render.Files
 }
 
 // New command.
@@ -85,6 +88,7 @@ If kubectl apply does not know a field of the manifest, upgrade function-chroma 
 	flags.StringVar(&w.stores.region, "s3-region", "", "`region` of the bucket; without it, us-east-1")
 	flags.StringVar(&w.size, "size", "", "`size` of the volume, like 10Gi")
 	flags.StringVar(&w.memory, "memory", "", "`size` of the server's memory, like 4Gi")
+	flags.StringVar(&w.cpu, "cpu", "", "`amount` of CPU that the server requests, like 2 or 500m; without it, 250m")
 	flags.StringVar(&w.maxSize, "max-size", "", "`size` to which the volume may grow, or none; without it, ten times its size")
 	flags.StringVar(&w.maxMemory, "max-memory", "", "`size` to which the memory may grow, or none; without it, four times the memory")
 	flags.StringVar(&w.image, "image", "", "`image` of the server, or a version of the official one; without it, the default of the installation")
@@ -100,6 +104,7 @@ If kubectl apply does not know a field of the manifest, upgrade function-chroma 
 	for name, example := range map[string]string{"vectors": "1000000", "collections": "100", "dimension": "768", "document-bytes": "4000"} {
 		factory.SetExample(flags, name, example)
 	}
+	factory.OneOf(flags, &o.output, "output", "o", "print the manifest as `yaml|json`, also with --apply", terminal.YAML, terminal.JSON)
 	o.files.AddInputFlag(flags)
 	o.AddFlags(flags)
 	return command
@@ -124,18 +129,21 @@ func (o *options) validate(flags *pflag.FlagSet) error {
 		}
 	}
 	for _, pair := range [][2]string{
-		{"schedule", "backup-secret"}, {"document-bytes", "vectors"}, {"collections", "vectors"}, {"dry-run", "apply"},
+		{"schedule", "backup-secret"}, {"document-bytes", "vectors"}, {"collections", "vectors"},
 	} {
 		if flags.Changed(pair[0]) && !flags.Changed(pair[1]) {
 			problems = append(problems, fmt.Errorf("--%s needs --%s", pair[0], pair[1]))
 		}
+	}
+	if o.DryRun == "server" && !o.apply {
+		problems = append(problems, errors.New("--dry-run=server needs --apply"))
 	}
 	return errors.Join(problems...)
 }
 
 func (o *options) validateMode(flags *pflag.FlagSet) error {
 	ofMode := map[string][]string{
-		modeSingleNode:  {"size", "memory", "max-size", "max-memory"},
+		modeSingleNode:  {"size", "memory", "cpu", "max-size", "max-memory"},
 		modeDistributed: {"postgres", "bucket", "s3-endpoint", "s3-region"},
 	}
 	if ofMode[o.wish.mode] == nil {
@@ -154,7 +162,8 @@ func (o *options) validateMode(flags *pflag.FlagSet) error {
 
 func (o *options) run(ctx context.Context, hasInput bool) error {
 	// Printing needs no cluster, so the manifest has only the namespace of the flag.
-	text, err := yaml.Marshal(o.wish.manifest(o.NamespaceFlag()).Object)
+	out, manifest := o.Streams.Out, o.wish.manifest(o.NamespaceFlag()).Object
+	text, err := yaml.Marshal(manifest)
 	if err != nil {
 		return fmt.Errorf("cannot encode the manifest: %w", err)
 	}
@@ -165,10 +174,14 @@ func (o *options) run(ctx context.Context, hasInput bool) error {
 		_, _ = fmt.Fprintln(o.Streams.ErrOut, "note: "+note)
 	}
 	if o.apply {
-		return o.Run(ctx, o.decide)
+		if o.output != "" { // A file then gets only the manifest.
+			o.Streams.Out = o.Streams.ErrOut
+		}
+		if err := o.Run(ctx, o.decide); err != nil || o.output == "" {
+			return err
+		}
 	}
-	_, err = o.Streams.Out.Write(text)
-	return err
+	return terminal.Document(out, cmp.Or(o.output, terminal.YAML), manifest)
 }
 
 func (o *options) decide(ctx context.Context) (change.Action, error) {

@@ -98,7 +98,7 @@ func (w wish) distributedSpec() fields {
 		}
 	}
 	spec := fields{
-		"version": cmp.Or(w.image, version.Commit), "profile": "Production",
+		"version":  cmp.Or(w.image, version.Commit),
 		"postgres": postgres, "objectStorage": fields{"s3": s3}, chart.Frontend: fields{"replicas": int64(2)},
 	}
 	held := w.data

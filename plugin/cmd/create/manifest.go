@@ -19,7 +19,7 @@ import (
 
 // A wish is what the flags say about a new Chroma.
 type wish struct {
-	name, size, memory, image         string
+	name, size, memory, cpu, image    string
 	maxSize, maxMemory                string
 	tlsSecret, backupSecret, schedule string
 	tokens, gateway                   bool
@@ -76,7 +76,7 @@ func (w wish) singleNodeSpec() fields {
 	storage := fields{"size": size}
 	spec := fields{
 		"storage":   storage,
-		"resources": fields{"requests": fields{"cpu": "250m", "memory": memory}, "limits": fields{"memory": memory}},
+		"resources": fields{"requests": fields{"cpu": cmp.Or(w.cpu, "250m"), "memory": memory}, "limits": fields{"memory": memory}},
 	}
 	if most := ceiling(w.maxSize, size, growthOfSize); most != "" {
 		storage["maxSize"] = most
@@ -135,6 +135,9 @@ func (w wish) validate() error {
 				fmt.Errorf("%s is not the name of a Secret: use lowercase letters, digits, hyphens and dots", flag[0]))
 		}
 	}
+	if cpu, err := quantity.Parse(w.cpu); w.cpu != "" && (err != nil || cpu.Sign() <= 0) {
+		problems = append(problems, fmt.Errorf("--cpu is %q: write a number of CPUs, like 2 or 500m", w.cpu))
+	}
 	// lint only warns of these amounts, because a Chroma that has one may exist already.
 	for _, flag := range [][3]string{
 		{"--size", "size", w.size}, {"--max-size", "size", w.maxSize}, {"--memory", "memory", w.memory}, {"--max-memory", "memory", w.maxMemory},
@@ -171,7 +174,7 @@ func (w wish) notes() (notes []string) {
 	}
 	if needed := resource.MustParse(w.data.memory()); needed.CmpInt64(largeNode*gibibyte) > 0 {
 		notes = append(notes, "these vectors need about "+w.data.memory()+" of memory on one Node, and few Nodes have that much. "+
-			"Compare distributed Chroma and Vald in docs/start/sizing.md. For a distributed Chroma, split the vectors into collections, "+
+			"Compare distributed Chroma and Vald in docs/concepts/overview.md. For a distributed Chroma, split the vectors into collections, "+
 			"and add --mode distributed --postgres HOST --bucket NAME --collections NUMBER")
 	}
 	if w.isDistributed() {

@@ -6,12 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/internal/finding"
 	route "github.com/function-chroma/function-chroma/internal/history"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/plugin/change"
@@ -34,10 +36,11 @@ func New(f factory.Factory) *cobra.Command {
 		Use:   "history NAME",
 		Short: "Show when records were added, changed and deleted",
 		Long: `Show how many records of a single-node Chroma were added, changed and deleted, per collection and interval. The command
-prints no data. It ends with the command that restores the second before the largest deletion.
+prints no data. A deleted collection or database has a row with the second of its deletion.
+The command ends with the restore of the second before the largest deletion.
 
 The agent counts the writes in Chroma's log, which reaches back as far as spec.storage.history says. With millions of
-writes, this takes minutes. Deleted collections are not counted. With spec.access, the command reads a token from its Secret.`,
+writes, this takes minutes. With spec.access, the command reads a token from its Secret.`,
 		Example: `  kubectl chroma history demo
   kubectl chroma history demo --since 10m --interval 1s --collection books`,
 		Args: factory.Arguments(1, 1, "a name"),
@@ -60,7 +63,8 @@ writes, this takes minutes. Deleted collections are not counted. With spec.acces
 			}
 			return nil
 		})
-	flags.StringVar(&o.query.Collection, "collection", "", "only the collections with this name")
+	flags.StringVar(&o.query.Tenant, "tenant", "", "only the tenant with this `name`")
+	flags.StringVar(&o.query.Collection, "collection", "", "only the collections with this `name`")
 	factory.OutputFlag(flags, &o.output)
 	return command
 }
@@ -98,6 +102,10 @@ func (o *options) run(ctx context.Context, argument string) error {
 	found, err := o.find(ctx, agent{client: client, view: v, progress: terminal.NewProgress(o.factory.Streams.ErrOut, time.Now())}, query)
 	if err != nil {
 		return err
+	}
+	if live.ConditionOf(v.Reported(), string(finding.RestartPending)).Reason == string(finding.AgentOutdated) {
+		fmt.Fprintln(o.factory.Streams.ErrOut, "note: this Pod has an earlier agent, which may leave out deleted collections. "+
+			"The history outlasts a restart: kubectl chroma restart "+change.Arguments(v.Object))
 	}
 	document := found.document(v)
 	if o.output != "" {
@@ -155,7 +163,7 @@ func (o *options) find(ctx context.Context, of agent, query route.Query) (result
 	}
 	found := result{query: query, rows: inOrder(rows)}
 	found.deletion, err = findDeletion(found.rows, func(row report.Activity, interval time.Duration) ([]report.Activity, error) {
-		return of.count(ctx, route.Query{Since: row.First, Until: row.Last, Interval: interval, Collection: row.Collection})
+		return of.count(ctx, route.Query{Since: row.First, Until: row.Last, Interval: interval, Tenant: row.Tenant, Collection: row.Collection})
 	})
 	if err != nil {
 		return result{}, err
@@ -179,7 +187,8 @@ func (a agent) count(ctx context.Context, query route.Query) ([]report.Activity,
 	refusal, _ := errors.AsType[cluster.ServerError](err)
 	switch {
 	case err == nil:
-		return rows, nil
+		// An earlier agent ignores the tenant.
+		return slices.DeleteFunc(rows, func(row report.Activity) bool { return query.Tenant != "" && row.Tenant != query.Tenant }), nil
 	case ctx.Err() != nil:
 		return nil, exit.Errorf(exit.Error, "interrupted")
 	case refusal.Code == http.StatusUnauthorized:

@@ -36,10 +36,14 @@ func (r result) document(v *live.View) v1.History {
 	}
 	for _, row := range r.rows {
 		before, command := restore(v, row.First)
+		if row.Drop != "" {
+			command = bringBack(v, row, row.First)
+		}
 		out.Items = append(out.Items, v1.Writes{
 			Tenant: row.Tenant, Database: row.Database, Collection: row.Collection,
 			Begin: live.Timestamp(row.Begin), First: live.Timestamp(row.First), Last: live.Timestamp(row.Last),
 			Added: row.Added, Changed: row.Changed, Deleted: row.Deleted, Before: before, Restore: command,
+			Dropped: string(row.Drop), Forgotten: row.Forgotten,
 		})
 	}
 	return out
@@ -62,22 +66,34 @@ func (r result) nextSteps(v *live.View) (steps []v1.NextStep) {
 	if v.Chroma.Spec.Backup == nil {
 		steps = append(steps, v1.NextStep{Why: "A restore needs a backup, and this Chroma has no spec.backup. Add it now: the first backup also has the history."})
 	}
-	var event string
+	drop, hasDrop := largestDrop(r.rows)
+	if hasDrop {
+		steps = append(steps, stepOfDrop(v, drop))
+	}
+	writes := slices.DeleteFunc(slices.Clone(r.rows), func(row report.Activity) bool { return row.Drop != "" })
+	if len(writes) == 0 || hasDrop && r.deletion == nil {
+		return steps
+	}
+	var event, back string
 	var began time.Time
 	var peak report.Activity
 	if d := r.deletion; d != nil {
 		event, began, peak = fmt.Sprintf("The deletion of %s of %s", records(d.records), terminal.Escape(d.collection.name)), d.first, d.peak
+		back = bringBack(v, peak, began)
 	} else { // Among equal rows, the latest is the likeliest mistake.
-		peak = slices.MaxFunc(r.rows, func(a, b report.Activity) int {
+		peak = slices.MaxFunc(writes, func(a, b report.Activity) int {
 			return cmp.Or(cmp.Compare(a.Changed, b.Changed), a.First.Compare(b.First))
 		})
 		event, began = fmt.Sprintf("The writes to %s of %s", records(peak.Added+peak.Changed), terminal.Escape(peak.Collection)), peak.First
 	}
 	event += " began at " + live.Timestamp(began) + ". "
-	if _, command := restore(v, began); command != "" {
-		steps = append(steps, v1.NextStep{Why: event + "If that was a mistake, check in the table whether it began earlier. " +
-			"To restore the data from just before these writes as a new Chroma", Command: command})
-	} else {
+	const check = "If that was a mistake, check in the table whether it began earlier. "
+	switch _, command := restore(v, began); {
+	case back != "":
+		steps = append(steps, v1.NextStep{Why: event + check + "To bring these records back, and keep all later writes", Command: back})
+	case command != "":
+		steps = append(steps, v1.NextStep{Why: event + check + "To restore the data from just before these writes as a new Chroma", Command: command})
+	default:
 		steps = append(steps, v1.NextStep{
 			Why: event + "The history lacks the second before. To look for an earlier backup", Command: "kubectl chroma backup list " + change.Arguments(v.Object),
 		})
@@ -104,7 +120,7 @@ func printText(to io.Writer, palette terminal.Palette, h v1.History) error {
 	}
 	period := "from " + h.Since + " to " + cmp.Or(h.Until, "now")
 	if len(h.Items) == 0 {
-		fmt.Fprintf(out, "\nNo writes were found %s. Deleted collections are not counted.\n", period)
+		fmt.Fprintf(out, "\nNo writes were found %s.\n", period)
 	} else {
 		fmt.Fprintf(out, "\nWrites %s, in intervals of %s:\n\n", period, short(time.Duration(h.IntervalSeconds)*time.Second))
 		_ = terminal.Table(out, table(palette, h.Items)) // A strings.Builder takes everything.
@@ -125,8 +141,8 @@ func table(palette terminal.Palette, items []v1.Writes) [][]terminal.Cell {
 	rows := [][]terminal.Cell{row("TENANT", "DATABASE", "COLLECTION", "FIRST WRITE", "LAST WRITE", "ADDED", "CHANGED", "DELETED", "TO UNDO: --at")}
 	for _, w := range items {
 		cells := row(terminal.Escape(w.Tenant), terminal.Escape(w.Database), terminal.Escape(w.Collection), w.First, w.Last,
-			words.Number(w.Added), words.Number(w.Changed), words.Number(w.Deleted), terminal.Dash(w.Before))
-		if w.Deleted > 0 {
+			words.Number(w.Added), words.Number(w.Changed), deletedCell(w, words.Number(w.Deleted)), terminal.Dash(w.Before))
+		if w.Deleted > 0 || w.Dropped != "" {
 			cells[len(cells)-2].Paint = palette.Warn
 		}
 		rows = append(rows, cells)

@@ -49,7 +49,8 @@ func collectionOf(row report.Activity) collection {
 // inOrder returns the rows by their first write.
 func inOrder(rows []report.Activity) []report.Activity {
 	return slices.SortedFunc(slices.Values(rows), func(a, b report.Activity) int {
-		return cmp.Or(a.First.Compare(b.First), cmp.Compare(a.Tenant, b.Tenant), cmp.Compare(a.Database, b.Database), cmp.Compare(a.Collection, b.Collection))
+		return cmp.Or(a.First.Compare(b.First), cmp.Compare(a.Tenant, b.Tenant), cmp.Compare(a.Database, b.Database), cmp.Compare(a.Collection, b.Collection),
+			cmp.Compare(a.Drop, b.Drop))
 	})
 }
 
@@ -75,11 +76,16 @@ func joined(rows []report.Activity, interval time.Duration) (out []report.Activi
 	positions, seconds := map[key]int{}, int64(interval/time.Second)
 	for _, row := range rows {
 		at := key{collectionOf(row), row.Begin.Unix() / seconds * seconds}
-		if i, found := positions[at]; found {
+		switch i, found := positions[at]; {
+		case row.Drop != "": // Later writes are those of a new collection with the same name.
+			delete(positions, at)
+		case found:
 			out[i] = sum(out[i], row)
 			continue
+		default:
+			positions[at] = len(out)
 		}
-		positions[at], row.Begin = len(out), time.Unix(at.begin, 0).UTC()
+		row.Begin = time.Unix(at.begin, 0).UTC()
 		out = append(out, row)
 	}
 	return out
@@ -95,7 +101,7 @@ func sum(row, later report.Activity) report.Activity {
 func largestDeletion(rows []report.Activity) (largest []report.Activity) {
 	runs, deleted, most := map[collection][]report.Activity{}, map[collection]int64{}, int64(0)
 	for _, row := range rows {
-		if row.Deleted == 0 {
+		if row.Deleted == 0 || row.Drop != "" {
 			continue
 		}
 		of := collectionOf(row)
@@ -138,7 +144,9 @@ func findDeletion(rows []report.Activity, details func(report.Activity, time.Dur
 		if err != nil {
 			return nil, err
 		}
-		i := slices.IndexFunc(parts, func(part report.Activity) bool { return collectionOf(part) == found.collection && part.Deleted > 0 })
+		i := slices.IndexFunc(parts, func(part report.Activity) bool {
+			return collectionOf(part) == found.collection && part.Deleted > 0 && part.Drop == ""
+		})
 		if i < 0 || parts[i].Last.Sub(parts[i].First) >= span { // The agent has compacted these writes meanwhile, or knows no more.
 			break
 		}

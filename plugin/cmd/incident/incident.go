@@ -56,6 +56,7 @@ func newList(f factory.Factory) *cobra.Command {
 		},
 	}
 	factory.AllNamespacesFlag(command.Flags(), &all)
+	f.AddNoHeadersFlag(command.Flags())
 	factory.OutputFlag(command.Flags(), &output)
 	return command
 }
@@ -84,5 +85,5 @@ func printList(f factory.Factory, output string, list v1.IncidentList) error {
 	for _, item := range list.Items {
 		rows = append(rows, terminal.Plain(item.Namespace, item.Name, item.Code, terminal.Dash(item.Known), terminal.Dash(item.LastReady), terminal.Dash(item.Since)))
 	}
-	return terminal.Table(f.Streams.Out, rows)
+	return f.Table(rows)
 }

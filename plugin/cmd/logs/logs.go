@@ -18,6 +18,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/decider/distributed/chart"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/internal/untyped"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/live"
@@ -58,13 +59,37 @@ vrs/NAME, and its cluster with --context.`,
 	flags.BoolVarP(&o.log.Follow, "follow", "f", false, "print new lines until you interrupt")
 	flags.BoolVarP(&o.log.Previous, "previous", "p", false, "print the previous logs of restarted containers")
 	flags.Int64Var(&o.log.Tail, "tail", -1, "print only this many lines from the end; -1 means all")
+	flags.DurationVar(&o.log.Since, "since", 0, "print only the lines of this last `duration`, like 10m")
 	flags.StringVarP(&o.log.Container, "container", "c", "", "print only the log of the container with this `name`")
 	flags.BoolVar(&o.all, "all-containers", false, "also print the logs of the agent")
 	flags.StringVar(&o.component, "component", "", "print only the logs of this component, like queryService")
+	_ = command.RegisterFlagCompletionFunc("container", o.completeContainer) // The flag exists.
 	return command
 }
 
+// completeContainer with those of the Chroma in the first argument. An error completes nothing.
+func (o *options) completeContainer(command *cobra.Command, args []string, _ string) (names []string, _ cobra.ShellCompDirective) {
+	var pods []*unstructured.Unstructured
+	if len(args) > 0 {
+		if client, object, err := live.Object(command.Context(), o.factory, args[0]); err == nil {
+			pods, _ = o.pods(command.Context(), client, object)
+		}
+	}
+	for _, pod := range pods {
+		for _, field := range []string{"initContainers", "containers"} {
+			for container := range untyped.Items(pod, "spec", field) {
+				names = append(names, fmt.Sprint(container["name"]))
+			}
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names), cobra.ShellCompDirectiveNoFileComp
+}
+
 func (o *options) run(ctx context.Context, argument string) error {
+	if o.log.Since < 0 {
+		return exit.Errorf(exit.Usage, "--since %s is negative: a duration says how long ago, like 10m", o.log.Since)
+	}
 	if name, isVald := release.Parse(argument); isVald {
 		return o.runVald(ctx, name)
 	}
@@ -88,6 +113,7 @@ func (o *options) print(ctx context.Context, client *cluster.Client, pods []*uns
 	if err != nil {
 		return err
 	}
+	palette := o.factory.Palette()
 	var group sync.WaitGroup
 	var lock sync.Mutex
 	buffers, errs := make([]bytes.Buffer, len(sources)), make([]error, len(sources))
@@ -103,7 +129,7 @@ func (o *options) print(ctx context.Context, client *cluster.Client, pods []*uns
 			err := stream(ctx, client, source.Log, func(line string) {
 				lock.Lock()
 				defer lock.Unlock()
-				_, _ = fmt.Fprintln(to, prefix+line)
+				_, _ = fmt.Fprintln(to, prefix+palette.Foreign(line))
 			})
 			if err != nil {
 				errs[i] = fmt.Errorf("cannot read the log of container %s of Pod %s: %w", source.Container, source.Pod.GetName(), err)

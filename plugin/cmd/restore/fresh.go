@@ -88,14 +88,19 @@ func (o *options) fillingFailure(v *live.View) error {
 	case ended == nil || ended.ExitCode == 0:
 	case report.ReadRestore(ended.Message).Found == report.FoundSmallVolume:
 		if live.ConditionOf(v.Reported(), string(finding.ServerReady)).Reason == string(finding.RestoreFailed) { // Otherwise the volume grows.
-			return exit.Errorf(exit.Unhealthy, "%s Kubernetes repeats the restore. To give it up: %s",
-				report.ReadRestore(ended.Message).Message, deleteCommand(v))
+			return o.failedFilling(v, report.ReadRestore(ended.Message).Message)
 		}
 	case o.rewind != nil && ended.Message != "", container.RestartCount >= toleratedFailures:
-		return exit.Errorf(exit.Unhealthy, "the restore failed, and Kubernetes repeats it: %s. To give it up: %s",
-			strings.TrimSuffix(cmp.Or(report.ReadRestore(ended.Message).Message, ended.Reason), "."), deleteCommand(v))
+		return o.failedFilling(v, cmp.Or(report.ReadRestore(ended.Message).Message, ended.Reason))
 	}
 	return nil
+}
+
+func (o *options) failedFilling(v *live.View, cause string) error {
+	if cause = strings.TrimSuffix(cause, "."); o.into != "" { // The command deletes its temporary Chroma.
+		return exit.Errorf(exit.Unhealthy, "the restore failed, so nothing was written to %s: %s", o.into, cause)
+	}
+	return exit.Errorf(exit.Unhealthy, "the restore failed, and Kubernetes repeats it: %s. To give it up: %s", cause, deleteCommand(v))
 }
 
 func deleteCommand(v *live.View) string {

@@ -115,7 +115,11 @@ func (o *options) commandWith(snapshot, flag, name, namespace string) string {
 }
 
 // orReplace names the command that works in every state of a single node.
+// It is empty for a user who asks for some records, and so wants to keep the others.
 func (o *options) orReplace(v *live.View, snapshot string) string {
+	if o.onlyMissing || o.overwrite || o.choice.IsSet() {
+		return ""
+	}
 	return "To replace the volume and all its data with the backup: " + o.replaceCommand(v.Object, snapshot)
 }
 

@@ -34,11 +34,12 @@ type options struct {
 	chosen *chosenBackup
 	// rewind is nil without --at.
 	rewind *rewind
+	copy   Copier
 }
 
 // New command.
-func New(f factory.Factory) *cobra.Command {
-	o := &options{Factory: f}
+func New(f factory.Factory, copier Copier) *cobra.Command {
+	o := &options{Factory: f, copy: copier}
 	command := &cobra.Command{
 		Use:   "restore [SNAPSHOT | --at TIME] {--name|--into} NAME",
 		Short: "Restore a backup as a new Chroma, or into a Chroma or Vald",
@@ -66,6 +67,10 @@ alone, it refuses only records that differ. It deletes no record. Run the comman
 again to follow a restore, or to continue a failed one. --cancel ends a restore: the object then serves and
 backs up the data that it has.
 
+Deleted records: --at with --into and --only-missing brings back what the Chroma had at that time, and keeps all
+later writes. Choose what you need with --tenant, --database and --collection. The command restores the time into a
+temporary Chroma, copies the records through your machine, and deletes that Chroma. So it must run until the end.
+
 In place: --into with --replace gives a single node a new volume with the backup, whatever has happened to the old
 one. It reads the backup and asks before it stops anything, and a working server saves its last writes. It deletes the
 old PVC, but keeps its PersistentVolume, and says how to return to it. The restored data becomes the latest backup.
@@ -79,6 +84,7 @@ waits without --wait. Of a distributed Chroma, a new Chroma gets only spec.acces
   kubectl chroma restore --of demo --at 2025-12-18T09:41:07Z --name good --wait
   kubectl chroma restore latest --into demo --replace
   kubectl chroma restore --at 10m --into demo --replace
+  kubectl chroma restore --at 10m --into demo --collection books --only-missing
   kubectl chroma restore latest --into vor/demo --only-missing
   # After the namespace was lost. Create the Secret demo-backup first.
   kubectl chroma restore latest --of apps/demo --name demo -n new`,
@@ -106,8 +112,14 @@ waits without --wait. Of a distributed Chroma, a new Chroma gets only spec.acces
 					return err
 				}
 			}
-			if command.Flags().Changed("into") {
+			switch isInto := command.Flags().Changed("into"); {
+			case isInto && o.rewind != nil && !o.replace:
+				return o.bringBack(command.Context(), snapshot)
+			case isInto:
 				return o.restoreInto(command.Context(), snapshot)
+			case o.choice.IsSet():
+				return exit.Errorf(exit.Usage, "a new Chroma gets the whole backup. To bring back only some collections, "+
+					"use --into with an existing Chroma instead of --name, and add --at and --only-missing")
 			}
 			return o.restore(command.Context(), snapshot)
 		},
@@ -140,7 +152,6 @@ func (o *options) addFlags(command *cobra.Command) {
 	command.MarkFlagsMutuallyExclusive("image", "into")
 	choice := o.choice.AddFlags(flags, "restore")
 	for _, name := range choice {
-		command.MarkFlagsMutuallyExclusive("name", name)
 		command.MarkFlagsMutuallyExclusive("cancel", name)
 		command.MarkFlagsMutuallyExclusive("replace", name)
 	}
@@ -175,9 +186,13 @@ func (o *options) restore(ctx context.Context, snapshot string) error {
 
 // readMoment reads --at.
 func (o *options) readMoment(snapshot string) error {
-	if o.name == "" && !o.replace {
-		return exit.Errorf(exit.Usage, "--at does not work with --into alone: %s. "+
-			"To give a single node a new volume with the data of that time, add --replace", noHistory)
+	if o.name == "" && !o.replace && !o.onlyMissing && !o.overwrite {
+		advice := "--at with --into needs to know what becomes of later writes. To keep them, and bring back only deleted records, add --only-missing. " +
+			"To also undo changes of records, add --overwrite"
+		if !o.choice.IsSet() {
+			advice += ". To undo all later writes, add --replace"
+		}
+		return exit.Errorf(exit.Usage, "%s", advice)
 	}
 	at, err := parseMoment(o.at, o.Now())
 	o.rewind = &rewind{Options: &o.Options, at: at, snapshot: snapshot}

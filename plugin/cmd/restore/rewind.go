@@ -111,6 +111,11 @@ func (r *rewind) stepsCover(ctx context.Context, v *live.View) bool {
 		r.notef("a dry run does not look for steps. If they cover the time, no new backup is needed")
 		return false
 	}
+	// A step is much quicker than a full backup, so the next one is worth a short wait.
+	const saving = 5 * time.Second
+	if interval := v.Chroma.Spec.Backup.Continuous.IntervalOrDefault(); interval <= time.Minute {
+		_ = r.waitFor(ctx, r.at.Add(interval+saving)) // The listing reports an interruption.
+	}
 	all, err := backups.List(ctx, r.Options, v, job.Limits{End: r.Timeout}, backups.ListingJob)
 	if err != nil {
 		r.notef("the steps of the continuous backup cannot be listed: %v", err)
@@ -160,12 +165,17 @@ func (r *rewind) backUp(ctx context.Context, v *live.View) (*chroma.BackupStatus
 	if last := v.Chroma.Status.Backup; last != nil && !backups.HasTimes(last) {
 		begin = begin.Add(coverage.Margin) // A backup without times covers only what was written well before it.
 	}
-	if passed := time.Now().Add(begin.Sub(r.Now())); !r.Dry() {
-		if err := r.Wait(ctx, r.Timeout, "the time "+coverage.Text(begin), func(context.Context) (bool, error) { return time.Now().After(passed), nil }); err != nil {
+	if !r.Dry() {
+		if err := r.waitFor(ctx, begin); err != nil {
 			return nil, err
 		}
 	}
 	return backups.RunBeforeRestore(ctx, r.Options, v, job)
+}
+
+func (r *rewind) waitFor(ctx context.Context, moment time.Time) error {
+	passed := time.Now().Add(moment.Sub(r.Now()))
+	return r.Wait(ctx, r.Timeout, "the time "+coverage.Text(moment), func(context.Context) (bool, error) { return time.Now().After(passed), nil })
 }
 
 func (r *rewind) notef(format string, arguments ...any) {

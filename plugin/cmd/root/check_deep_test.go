@@ -7,11 +7,8 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
-
-	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
@@ -46,27 +43,6 @@ func TestDeepCheckFindsDamagedIndex(t *testing.T) {
 	for _, want := range []string{"1 of 2 do not work", "kubectl chroma repair -n default demo"} {
 		if flat := strings.Join(strings.Fields(got.Out), " "); got.Code != exit.Unhealthy || !strings.Contains(flat, want) {
 			t.Errorf("want %q, got:\n%s", want, got)
-		}
-	}
-}
-
-// A single node returns the same values as a frontend.
-func TestDeepCheckNamesWronglyFilteredKeys(t *testing.T) {
-	skip.Below(t, level.Merge)
-	running := server.Start(t, server.Require(t, "1.5.9"), server.Options{Volume: t.TempDir()})
-	chroma := client.New(running.URL)
-	path := "/tenants/default_tenant/databases/default_database/collections/" + fill(t, chroma, "shop") + "/update"
-	body := map[string]any{
-		"ids":       []string{"0", "750", "1499"},
-		"metadatas": []map[string]any{{"price": 3, "stock": 7}, {"balance": -3}, {"price": 4.5}},
-	}
-	if err := chroma.Call(t.Context(), http.MethodPost, path, body, nil); err != nil {
-		t.Fatal(err)
-	}
-	for state, want := range map[string][]string{"ready": nil, "distributed-ready": {`key "balance"`, `key "price"`}} {
-		got := deep(t, state, running.URL)
-		if diff := cmp.Diff(want, regexp.MustCompile(`key "\w+"`).FindAllString(got.Out, -1)); diff != "" {
-			t.Errorf("%s: -want, +got:\n%s\n%s", state, diff, got)
 		}
 	}
 }
@@ -118,7 +94,7 @@ func TestDeepCheckNeedsRunningServer(t *testing.T) {
 		code  exit.Code
 		want  string
 	}{
-		"NoServer": {state: "pvc-lost", args: []string{"demo"}, code: exit.Fine, want: "there is no ready server"},
+		"NoServer": {state: "pvc-lost", args: []string{"demo"}, code: exit.Unhealthy, want: "there is no ready server"},
 		"File":     {state: "ready", args: []string{"-f", "-"}, code: exit.Usage, want: "--deep needs a running server"},
 	}
 	for name, tc := range cases {

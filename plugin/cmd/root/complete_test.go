@@ -29,6 +29,7 @@ func TestCompletionFromTheCluster(t *testing.T) {
 		"IncidentList": {reason: "A list takes no name.", state: "incident", args: []string{"incident", "list", ""}, want: ":4\n"},
 		"Client":       {reason: "The clients of the Chroma.", state: "tokens", args: []string{"token", "revoke", "demo", "a"}, want: "acme\nadmin\n:4\n"},
 		"NewClient":    {reason: "A new client has a new name.", state: "tokens", args: []string{"token", "create", "demo", ""}, want: ":4\n"},
+		"Container":    {state: "access", args: []string{"logs", "demo", "-c", ""}, want: "chroma\nprepare\nreport\nwatch\n"},
 		"CopyTarget":   {reason: "A copy has two names.", args: []string{"copy", "other", "d"}, want: "demo\n"},
 		"CopyVald":     {state: "vald-saved", args: []string{"copy", "vor/old", "vor/"}, want: "vor/demo\n"},
 		"LogsVald":     {state: "vald-saved", args: []string{"logs", "vor/"}, want: "vor/demo\n"},

@@ -78,7 +78,7 @@ func TestCreateRefusesFlags(t *testing.T) {
 		"a " + distributedStores + " --bucket a/b": "--bucket", "a " + distributedStores + " --s3-endpoint http://u:SECRET@s3": "belong in a Secret",
 		"a " + distributedStores + " --s3-endpoint https://storage.googleapis.com": "does not support",
 		"a " + distributedStores + " --postgres db?channel_binding=require":        "keep only sslmode",
-		"a --document-bytes 5": "needs --vectors", "a --dry-run client": "needs --apply",
+		"a --document-bytes 5": "needs --vectors", "a --dry-run server": "needs --apply",
 	} {
 		got := fixture.Run(t, nil, "", strings.Fields("create "+args)...)
 		if got.Code != exit.Usage || got.Out != "" || !strings.Contains(got.Err, want) || strings.Contains(got.Err, "SECRET") {

@@ -15,6 +15,7 @@ import (
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/plugin/cmd/explain"
 	"github.com/function-chroma/function-chroma/plugin/cmd/root"
 	"github.com/function-chroma/function-chroma/test/support/golden"
 	"github.com/function-chroma/function-chroma/test/support/permission"
@@ -51,7 +52,7 @@ func page(t *testing.T, of *cobra.Command) string {
 // generated files by their path below docs.
 func generated(t *testing.T) map[string]string {
 	t.Helper()
-	out := map[string]string{"permissions.md": permissions(), "reasons.md": reasons(), "output.md": documents(t)}
+	out := map[string]string{"permissions.md": permissions(), "reasons.md": reasons(t), "alerts.md": alerts(), "output.md": documents(t)}
 	for _, of := range all(newRoot()) {
 		out[filepath.Join("commands", strings.ReplaceAll(of.CommandPath(), " ", "_")+".md")] = page(t, of)
 	}
@@ -179,7 +180,31 @@ func resourcesOf(rules []permission.Rule, verb string, optional bool) string {
 	return strings.Join(names, ", ")
 }
 
-func reasons() string {
+func alerts() string {
+	var out strings.Builder
+	out.WriteString(`<!-- Generated from plugin/cmd/explain by UPDATE=1 go test ./plugin/cmd/root. -->
+
+# Alerts
+
+What each alert of [Monitoring](../guides/monitoring.md) means, and what to do. ` + "`kubectl chroma explain ALERT`" + ` prints the same.
+`)
+	for _, entry := range explain.Alerts() {
+		out.WriteString(strings.Replace(reasonSection(entry, nil), "###", "##", 1))
+	}
+	return out.String()
+}
+
+func reasons(t *testing.T) string {
+	t.Helper()
+	limits, err := explain.Limits()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for why := range limits {
+		if finding.Lookup(why).Message == "" {
+			t.Errorf("limits.yaml has %s, which is no reason", why)
+		}
+	}
 	var out strings.Builder
 	out.WriteString(`<!-- Generated from internal/finding by UPDATE=1 go test ./plugin/cmd/root. -->
 
@@ -208,15 +233,15 @@ What the reasons of conditions and events mean, and how to fix them. ` + "`kubec
 	} {
 		fmt.Fprintf(&out, "\n## %s\n", group.about)
 		for _, entry := range group.entries {
-			out.WriteString(reasonSection(entry.InGeneral()))
+			out.WriteString(reasonSection(entry.InGeneral(), limits[entry.Reason]))
 		}
 	}
 	return out.String()
 }
 
 // reasonSection has the conditions, the meaning, and a list of the fixes.
-func reasonSection(entry finding.Entry) string {
-	text := strings.NewReplacer("<", "&lt;").Replace
+func reasonSection(entry finding.Entry, limits []string) string {
+	text := strings.NewReplacer("<", "&lt;", "*", `\*`).Replace
 	paragraphs := []string{fmt.Sprintf("### `%s`", entry.Reason), text(entry.Message), text(entry.Background)}
 	var conditions, fixes []string
 	for _, condition := range entry.Conditions {
@@ -236,6 +261,9 @@ func reasonSection(entry finding.Entry) string {
 		fixes = []string{"Nothing needs to be done."}
 	}
 	paragraphs = append(paragraphs, strings.Join(fixes, "\n"))
+	if len(limits) > 0 {
+		paragraphs = append(paragraphs, "**Limits**", "- "+text(strings.Join(limits, "\n- ")))
+	}
 	return "\n" + strings.Join(slices.DeleteFunc(paragraphs, func(p string) bool { return p == "" }), "\n\n") + "\n"
 }
 

@@ -106,7 +106,7 @@ func TestExplainCountsCommandInMessageAsFix(t *testing.T) {
 }
 
 func TestSharedReasonIsExplainedOnce(t *testing.T) {
-	got := fixture.Run(t, fixture.Serve(t, fixture.Load(t, "vald-completed")...), "", "explain", "vor/demo", "-n", "default")
+	got := fixture.Run(t, fixture.Serve(t, fixture.Load(t, "vald-manager-crashes")...), "", "explain", "vor/demo", "-n", "default")
 	for _, want := range []string{"The phase is complete.", "WaitingClusterCreate: ", "WaitingCreateVrs: ", "Completed: "} {
 		if strings.Count(got.Out, want) != 1 {
 			t.Errorf("want %q once, got:\n%s", want, got)

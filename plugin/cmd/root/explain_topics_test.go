@@ -19,6 +19,7 @@ func TestExplainKnowsCodesAndFields(t *testing.T) {
 		want string
 	}{
 		"503":                          {exit.Fine, "troubleshooting.md#clients-get-503-or-502"},
+		"VolumeOutdated":               {exit.Fine, "\nLimits\n  - The whole volume must go back."},
 		"418":                          {exit.Fine, "troubleshooting.md\n"},
 		"137":                          {exit.Fine, "OOMKilled"},
 		"spec.backup":                  {exit.Fine, "kubectl explain chroma.spec.backup\n"},

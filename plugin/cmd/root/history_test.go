@@ -41,7 +41,7 @@ func counting(writes ...report.Activity) fixture.Fault {
 			}
 			one.Begin = one.First.Truncate(query.Interval)
 			i := slices.IndexFunc(rows, func(row report.Activity) bool {
-				return row.Begin.Equal(one.Begin) && row.Collection == one.Collection && row.Tenant == one.Tenant
+				return row.Begin.Equal(one.Begin) && row.Collection == one.Collection && row.Tenant == one.Tenant && row.Drop+one.Drop == ""
 			})
 			if i < 0 {
 				rows = append(rows, one)
@@ -85,15 +85,33 @@ func TestHistory(t *testing.T) {
 	hostile.Tenant, hostile.Database = "shop\u202e", "\u009b1m"
 	later := hostile
 	later.First, later.Last = hostile.First.Add(time.Second), hostile.First.Add(time.Second)
+	dropped := func(ago time.Duration, collection string, records int64, what report.Drop) report.Activity {
+		row := written(ago, collection, 0, 0, records)
+		row.Tenant, row.Database, row.Drop, row.Forgotten = "acme", "wiki", what, records == 0
+		return row
+	}
+	const back = "kubectl chroma restore --at 2026-01-01T00:49:59Z --into demo -n default --tenant acme --database wiki "
 	cases := map[string]fixture.Change{
+		"DeletedCollection": {
+			Reason: "It comes before the larger routine deletion of another team.", Args: args(), Want: back + "--collection handbook --only-missing",
+			Fault: counting(mistake, dropped(10*time.Minute, "handbook", 2447, report.DropCollection), dropped(time.Minute, "scratch", 3, report.DropCollection)),
+		},
+		"DeletedDatabase": {
+			Reason: "One command brings back all its collections.", Args: args("--tenant", "acme"), Want: back + "--only-missing",
+			Fault: counting(mistake, dropped(10*time.Minute, "pages", 5, report.DropDatabase), dropped(10*time.Minute, "notes", 7, report.DropDatabase)),
+		},
+		"ForgottenCollection": {
+			Reason: "Only an earlier backup can have it.", Args: args("-o", "yaml"), Want: "kubectl chroma backup list",
+			Fault: counting(dropped(10*time.Minute, "handbook", 0, report.DropCollection)),
+		},
 		"Deletion": {
 			Reason: "--at includes its second, so the command has the second before.",
 			Args:   args(), Fault: counting(load, written(2*time.Hour, "films", 5, 3, 1), mistake),
-			Want: "kubectl chroma restore --of demo --at 2026-01-01T00:39:59Z --name demo-restored -n default",
+			Want: "kubectl chroma restore --at 2026-01-01T00:39:59Z --into demo -n default",
 		},
 		"Busy": {
 			Reason: "Two days of writes fit on a screen, and the restore keeps the good writes of the row.", Args: args(), Fault: counting(busy...),
-			Want: "restore --of demo --at 2025-12-31T19:56:42Z",
+			Want: "restore --at 2025-12-31T19:56:42Z",
 		},
 		"AcrossRows": {
 			Reason: "The job began in the interval before.",

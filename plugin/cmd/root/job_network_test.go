@@ -79,7 +79,10 @@ func TestJobWarnsOfNetworkPolicies(t *testing.T) {
 			state: "distributed-ready", line: toURL, want: []string{edit, edit},
 			before: inTurn(set("NetworkPolicy", "demo-access", `{spec: {ingress: []}}`), denied),
 		},
-		"Vald": {state: "vald-completed", line: intoVald, before: inTurn(agents, denied), want: []string{edit, edit}},
+		"Vald": {
+			state: "vald-completed", line: intoVald, want: []string{edit, "kubectl edit networkpolicy access-default-blue -n default"},
+			before: inTurn(agents, set("NetworkPolicy", "access-default-blue", `{spec: {ingress: []}}`), denied),
+		},
 		"HeldVald": {
 			state: "vald-completed", line: intoVald, want: []string{"revert it"},
 			before: set("ValdRelease", "default-blue", `{spec: {defaults: {networkPolicy: {enabled: true}}}}`),

@@ -38,6 +38,7 @@ func TestLogs(t *testing.T) {
 			want: "container=watch&previous=true\n",
 		},
 		"OneContainer":      {state: "access", args: "-c chroma -p --tail 3", want: "container=chroma&previous=true&tailLines=3\n"},
+		"Since":             {state: "access", args: "--since 90s", want: "container=chroma&previous=false&sinceSeconds=90\n"},
 		"FollowOverSilence": {state: "ready", args: "-c chroma -f", want: "container=chroma&follow=true&previous=false\nlater\n"},
 		"Component": {
 			state: "distributed-ready", args: "--component queryService",
@@ -57,7 +58,7 @@ func TestLogs(t *testing.T) {
 				if !strings.HasSuffix(r.URL.Path, "/log") {
 					return false
 				}
-				fmt.Fprintln(w, r.URL.RawQuery)
+				fmt.Fprintln(w, "\x1b[2m"+r.URL.RawQuery+"\x1b[0m") // Chroma colors its log.
 				if r.URL.Query().Has("follow") {
 					w.(http.Flusher).Flush()
 					time.Sleep(time.Minute)

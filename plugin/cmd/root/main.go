@@ -15,6 +15,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/transfer"
+	"github.com/function-chroma/function-chroma/plugin/cmd/restore"
 )
 
 // How long a command can take to end by itself after Ctrl-C or SIGTERM. A command that reads or computes does not notice them.
@@ -62,10 +63,14 @@ func Main() {
 // patience with the command that the arguments name. With files, check writes nothing.
 func patience(args []string) time.Duration {
 	name, rest := named(args)
-	hasFiles := slices.ContainsFunc(rest, func(arg string) bool { return strings.HasPrefix(arg, "-f") || strings.HasPrefix(arg, "--filename") })
+	has := func(flag string) bool {
+		return slices.ContainsFunc(rest, func(arg string) bool { return strings.HasPrefix(arg, flag) })
+	}
 	switch {
-	case name == "check" && !hasFiles:
+	case name == "check" && !has("-f") && !has("--filename"):
 		return cleanUp
+	case name == "restore" && has("--at") && has("--into") && !has("--replace"):
+		return restore.RemovalTime + lastWords
 	case name == "copy":
 		return removeFork
 	}

@@ -115,7 +115,6 @@ func TestLintRepository(t *testing.T) {
 			files: fileTree{"a.yaml": vald + strings.Replace(vald, "name: demo", "name: b", 1)}, code: exit.Refused,
 			want: []string{"error: belongs to ValdOperatorRelease default/demo"},
 		},
-		"WithoutProfile": {files: fileTree{"a.yaml": head + strings.Replace(spread, "profile: Production, ", "", 1)}, want: []string{"warning: DeveloperSettings"}},
 		"OneLog": {
 			files: fileTree{"a.yaml": head + strings.Replace(spread, "replicas: 2", "replicas: 1", 1)},
 			want:  []string{"warning: DependsOnOneNode"},

@@ -117,8 +117,8 @@ func TestRestoreRecords(t *testing.T) {
 			"latest --into vor/demo", "delivery Local", exit.Refused, 0, nil),
 		"VectorsIntoChroma": of("The kinds differ.", "ready", nil, "latest --of vor/demo --into demo", "--into vor/NAME", exit.Usage, 0, nil),
 		"NoSnapshot":        of("A name is no ID.", "ready", nil, "demo --into demo", "neither latest nor", exit.Usage, 0, nil),
-		"AsAndInto":         of("There is one target.", "ready", nil, "latest --into demo --name copy", "[into name]", exit.Usage, 0, nil),
-		"AtInto":            of("Records have no history.", "ready", nil, "--at 10m --into demo", "cannot restore to a second", exit.Usage, 0, nil),
+		"AsAndInto":         of("There is one target.", "ready", nil, "latest --into demo --name copy", "--into and --name", exit.Usage, 0, nil),
+		"AtInto":            of("Later writes need a choice.", "ready", nil, "--at 10m --into demo", "add --only-missing", exit.Usage, 0, nil),
 
 		"AsSingleNode": of("The new Chroma has the tokens, and room for the records.", "distributed-ready", protected,
 			"latest --of demo --name copy --dry-run server", "server dry run", exit.Fine, 0, nil),

@@ -70,7 +70,7 @@ func newRelease(streams genericiooptions.IOStreams, getenv func(string) string, 
 	group("See what is running", status.New(f), explain.New(f), check.New(f), logs.New(f), history.New(f), portforward.New(f), report.New(f))
 	group("Create and change a Chroma",
 		create.New(f), upgrade.New(f), restart.New(f), repair.New(f), compact.New(f), hibernate.New(f), wake.New(f), deletion.New(f))
-	group("Protect its data", backup.New(f), restore.New(f), copying.New(f), allow.New(f), incident.New(f), volume.New(f), token.New(f))
+	group("Protect its data", backup.New(f), restore.New(f, copying.Back), copying.New(f), allow.New(f), incident.New(f), volume.New(f), token.New(f))
 	group("Without a cluster", lint.New(f), render.New(f))
 	group("Set up", install.New(f), uninstall.New(f), version.New(f), completion.New(streams, plugin), newOptions(plugin))
 	plugin.SetHelpCommand(newHelp(plugin))

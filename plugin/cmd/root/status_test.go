@@ -34,8 +34,10 @@ func TestStatusOfEveryState(t *testing.T) {
 			if server.Has("Deployment", "demo-gateway") {
 				most += 3 // Its Deployment, PodDisruptionBudget and Service.
 			}
-			if server.Has("NetworkPolicy", "demo-access") {
-				most++
+			for _, policy := range []string{"demo-access", "access-default-blue", "access-default-green"} {
+				if server.Has("NetworkPolicy", policy) {
+					most++
+				}
 			}
 			if name == "backup-without-account" {
 				most++ // The ServiceAccount that the spec names.
@@ -43,7 +45,9 @@ func TestStatusOfEveryState(t *testing.T) {
 			switch name {
 			case "volume-growing", "volume-at-ceiling", "volume-cannot-grow", "volume-over-quota",
 				"volume-full", "volume-full-at-max", "volume-full-fixed", "volume-full-shared":
-				most++ // The StorageClass, on which the advice depends.
+				most += 3 // The StorageClass, the LimitRanges and the ResourceQuotas, on which the next size and the advice depend.
+			case "vald-switch":
+				most++ // The second ValdRelease.
 			case "volume-read-only", "volume-of-root":
 				most++ // The Node of a server that is not ready, beside the objects of its backups.
 			case "proxy-down":

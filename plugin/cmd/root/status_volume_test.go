@@ -165,6 +165,7 @@ func TestStatusShowsHistorySpaceAndMemory(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			server := fixture.Serve(t, fixture.Load(t, "ready")...)
 			server.AddAgent("demo-1")
+			server.Agent.Tenants = nil
 			tc.change(server.Agent)
 			server.Edit("Pod", "demo-1", func(u *unstructured.Unstructured) {
 				containers, _, _ := unstructured.NestedSlice(u.Object, "spec", "containers")

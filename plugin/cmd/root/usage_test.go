@@ -65,6 +65,7 @@ func TestCommandWithoutKubeconfigSaysSo(t *testing.T) {
 	for args, want := range map[string]string{
 		"status demo": "", "explain slow": "troubleshooting.md", "explain demo.yaml": "name of an object",
 		"upgrade check demo --image 1.5.9": "needs a cluster", "upgrade check -f chroma.yaml": "kubectl chroma lint FILE --previous",
+		"check -f chroma.yaml": "kubectl chroma lint FILE",
 	} {
 		got := fixture.Run(t, nil, "", strings.Fields(args)...)
 		if got.Code != exit.Usage || !strings.Contains(got.Err, "no kubeconfig found") || !strings.Contains(got.Err, want) {

@@ -47,14 +47,15 @@ func New(f factory.Factory) *cobra.Command {
 		Long: `Show a table of every Chroma and ValdOperatorRelease, or the details of one.
 
 The column ATTENTION and the first line of the details have the same reason: what you should know first. "kubectl chroma
-explain REASON" explains it. --verbose adds all details, the composed resources, all conditions and all events.
+explain REASON" explains it. --verbose adds all details, the composed resources, all conditions, the size of each tenant, and the recent events.
+--output json has all events.
 
 For a ValdOperatorRelease, the command forwards a port to each agent, and shows its vectors and what a crash would lose.
 
 The plugin also runs its own copy of the function, so it can show a problem before the conditions do.
 
-With a name, the command exits with 4 if the server is not ready or Crossplane does not reconcile it. With --watch, it
-ends when the server is ready and has the latest spec. It exits with 3 if the function refuses the latest spec.
+With a name, the command exits with 4 if the server is not ready, is open although it should have tokens, or Crossplane
+does not reconcile it. With --watch, it ends when the server is ready and has the latest spec. It exits with 3 if the function refuses the latest spec.
 
 Without a name, --watch prints the table again after each change, until you interrupt it.
 --output wide is the same as --verbose. --output name prints only the kinds and the names.`,
@@ -78,7 +79,8 @@ Without a name, --watch prints the table again after each change, until you inte
 	flags.StringVarP(&o.selector, "selector", "l", "", "list only objects with these labels, like team=a,tier!=test")
 	flags.BoolVarP(&o.watch, "watch", "w", false, "print each change; with a name, end when the object is ready and has the latest spec")
 	flags.DurationVar(&o.timeout, "timeout", 0, "how long --watch waits, like 5m; 0 means no limit")
-	flags.BoolVarP(&o.verbose, "verbose", "v", false, "add the largest collections, all details, conditions and events")
+	flags.BoolVarP(&o.verbose, "verbose", "v", false, "add the tenants, the largest collections, all details and conditions, and recent events")
+	f.AddNoHeadersFlag(flags)
 	factory.OneOf(flags, &o.output, "output", "o", "print `json|yaml|wide|name`", terminal.JSON, terminal.YAML, formatWide, formatName)
 	return command
 }

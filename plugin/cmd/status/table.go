@@ -45,7 +45,7 @@ func (o *options) printTable(list v1.StatusList) error {
 		_, err := io.WriteString(streams.Out, names.String())
 		return err
 	case len(list.Items) > 0:
-		return terminal.Table(streams.Out, o.Rows(list))
+		return o.Table(o.Rows(list))
 	case o.all:
 		_, _ = fmt.Fprintln(streams.ErrOut, "No Chromas found.")
 	default:

@@ -37,6 +37,7 @@ token create has added it, or it was removed from stringData, which leaves the k
 		Args: factory.Arguments(1, 1, "a name"),
 		RunE: func(command *cobra.Command, args []string) error { return list(command.Context(), f, args[0], output) },
 	}
+	f.AddNoHeadersFlag(command.Flags())
 	factory.OutputFlag(command.Flags(), &output)
 	return command
 }
@@ -71,7 +72,7 @@ func list(ctx context.Context, f factory.Factory, argument, output string) error
 		_, err := fmt.Fprintf(f.Streams.ErrOut, "There are no tokens. To create one: %s admin\n", k.command("token create"))
 		return err
 	}
-	if err := terminal.Table(f.Streams.Out, k.rowsOf(document.Items)); err != nil {
+	if err := f.Table(k.rowsOf(document.Items)); err != nil {
 		return err
 	}
 	if at := slices.IndexFunc(document.Items, isNotInManifest); at >= 0 {

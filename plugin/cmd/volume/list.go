@@ -42,6 +42,7 @@ A PVC that nothing uses was kept when its Chroma was deleted. To use it again, c
 	}
 	factory.AllNamespacesFlag(command.Flags(), &all)
 	command.Flags().BoolVar(&unused, "unused", false, "list only PVCs that nothing uses")
+	f.AddNoHeadersFlag(command.Flags())
 	factory.OutputFlag(command.Flags(), &output)
 	return command
 }
@@ -122,7 +123,7 @@ func print(f factory.Factory, output string, list []v1.RetainedPVC) error {
 		}
 		rows = append(rows, row)
 	}
-	return terminal.Table(f.Streams.Out, rows)
+	return f.Table(rows)
 }
 
 // openedBy is the newest version that has opened the data.

@@ -96,7 +96,7 @@ func index(release values.Values) (problems []manifest.Problem) {
 	case size < lowestMode || size > mostEdges:
 		problems = append(problems, refusef(searchEdges, "with %d, an agent crashes when it indexes: use 1 to %d, like 50", size, mostEdges))
 	case size > 0 && size <= fewEdges:
-		problems = append(problems, warnf(searchEdges, "with %d, searches miss many of the nearest vectors: use 50, as Vald's chart does", size))
+		problems = append(problems, warnf(searchEdges, "with %d, searches miss many of the nearest vectors: use 100, or remove the field", size))
 	}
 	return problems
 }
@@ -109,9 +109,6 @@ func types(release values.Values) []manifest.Problem {
 			"with %s and %s, the index %s: use %s", object, distance, flaw.Effect, flaw.Fix)}
 	case valdclient.ComparesBits(distance) && object != "uint8":
 		return []manifest.Problem{warnf(objectType, "%s compares the bits of floating-point numbers: use uint8", distance)}
-	case distance == "innerproduct":
-		return []manifest.Problem{warnf(distanceType,
-			"Vald v1.8.0 searches with l2 instead of the inner product: use cos, or vectors of equal length")}
 	}
 	return nil
 }
@@ -172,6 +169,5 @@ func slowIndexing(release values.Values) []manifest.Problem {
 	if err != nil || all.Schedule != "" || !first.Never() && first.Interval < time.Hour {
 		return nil
 	}
-	return []manifest.Problem{warnf(indexDuration, "searches find only indexed vectors, and Vald indexes %s: use 1m. "+
-		"To include agents with fewer than 100 new vectors, also set spec.manager.index.indexer.auto_index_length to 1 in the overlay", first)}
+	return []manifest.Problem{warnf(indexDuration, "searches find only indexed vectors, and Vald indexes %s: use 20s, or remove the field", first)}
 }

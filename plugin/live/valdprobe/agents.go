@@ -30,7 +30,7 @@ type Agent struct {
 
 	Name string
 	// Index is nil if the agent does not describe it.
-	Index *valdclient.Property
+	Index *valdclient.Description
 	Start Start
 	Err   error
 }
@@ -104,6 +104,23 @@ func OtherIndex(agents []Agent, wanted valdv1.Index) finding.Finding {
 		return finding.Finding{}
 	}
 	return finding.Finding{Reason: finding.AgentHasOtherIndex, Detail: finding.Few(others)}
+}
+
+// UnusedSettings names the deployed settings that the agents accept, but do not search with. No vector is in danger.
+func UnusedSettings(agents []Agent, deployed values.Values) finding.Finding {
+	for _, agent := range agents {
+		if agent.Index == nil {
+			continue
+		}
+		loaded := values.Edges{Creation: agent.Index.CreationEdges, Search: agent.Index.SearchEdges}
+		if changes := loaded.ChangesTo(deployed.Edges()); len(changes) > 0 {
+			return finding.New(finding.EdgeSizesKept, finding.Facts{"changes": finding.Few(changes), "agents": deployed.Agents().Name})
+		}
+	}
+	if deployed.IgnoresDistance() {
+		return finding.New(finding.DistanceIgnored, nil)
+	}
+	return finding.Finding{}
 }
 
 // RefuseOtherIndex in the target of a copy or a restore. Both see only the loaded index, so they would verify vectors

@@ -92,7 +92,7 @@ func (p Past) lostIndex(agents []Agent) finding.Finding {
 	facts := finding.Facts{"name": p.Name}
 	if open := p.openLoss(); open != nil {
 		facts["larger"] = shortID(open.Snapshot)
-		causes = slices.Insert(causes, 0, open.Agent+" lacks the vectors that it had at the backup "+shortID(open.Snapshot))
+		causes = slices.Insert(causes, 0, "the backup "+shortID(open.Snapshot)+" has the missing vectors of "+open.Agent)
 		return finding.Finding{Reason: finding.AgentLostIndex, Facts: facts, Detail: finding.Few(causes)}.In(finding.LossUnconfirmed)
 	}
 	if len(causes) == 0 {

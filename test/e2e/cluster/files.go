@@ -8,6 +8,8 @@ import (
 	"os"
 	"path/filepath"
 	"text/template"
+
+	"golang.org/x/sys/unix"
 )
 
 //go:embed files/*
@@ -21,6 +23,8 @@ type values struct {
 	ServiceRange, PodRange, DNS  string
 	CgroupRoot, ContainerdSocket string
 	CgroupV1                     bool
+	// HasOwnDisk says that a test has mounted a disk for the kubelet. Only then can it evict as usual, whatever the machine has free.
+	HasOwnDisk bool
 }
 
 // writeFiles that configure the components.
@@ -36,6 +40,8 @@ func writeFiles(cluster string, of machine) error {
 		ServiceRange: serviceRange, PodRange: podRange, DNS: dnsAddress,
 		CgroupRoot: "/" + of.below(cgroupName(cluster)), ContainerdSocket: containerdSocket, CgroupV1: !unified(),
 	}
+	var outside, inside unix.Stat_t
+	with.HasOwnDisk = unix.Stat(folder, &outside) == nil && unix.Stat(filepath.Join(folder, "kubelet"), &inside) == nil && outside.Dev != inside.Dev
 	for name, path := range map[string]string{
 		"audit.yaml":      "audit.yaml",
 		"containerd.toml": "containerd.toml",

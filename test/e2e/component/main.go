@@ -38,7 +38,15 @@ func run(ctx context.Context, arguments []string) error {
 			return nil
 		}
 		// Like a shell, replace "$NAME" with the variable. TestShellKeepsValues runs the command in a real shell.
-		return runSysdb(ctx, strings.Fields(os.ExpandEnv(strings.ReplaceAll(arguments[2], `"`, ""))))
+		script := os.ExpandEnv(strings.ReplaceAll(arguments[2], `"`, ""))
+		if echo, rest, writesFile := strings.Cut(script, " && "); writesFile {
+			text, file, _ := strings.Cut(strings.TrimPrefix(echo, "echo "), " >")
+			if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+				return err
+			}
+			script = rest
+		}
+		return runSysdb(ctx, strings.Fields(script))
 	case "chroma":
 		if err := readConfig(arguments[2]); err != nil {
 			return err

@@ -41,7 +41,7 @@ func runSysdb(ctx context.Context, words []string) error {
 		flags[name] = value
 	}
 	address := url.URL{
-		Scheme: "postgres", User: url.UserPassword(flags["username"], flags["password"]), Path: flags["db-name"],
+		Scheme: "postgres", User: url.UserPassword(flags["username"], strings.Trim(flags["password"], "'")), Path: flags["db-name"],
 		Host: net.JoinHostPort(flags["db-address"], flags["db-port"]), RawQuery: "sslmode=" + flags["ssl-mode"],
 	}
 	if err := execute(ctx, address.String(), `SELECT version FROM atlas_schema_revisions.atlas_schema_revisions`); err != nil {

@@ -40,7 +40,7 @@ kubectl label pod trial-store app-
 sleep 3
 [[ $(timeout 15 kubectl chroma backup list team 2>&1) = *':7070: connect: '* ]]`
 
-// asTeam follows the commands of docs/guides/roles.md. From here on, kubectl acts as a member of the team.
+// asTeam follows the commands of "Give your users roles" in docs/start/install.md. From here on, kubectl acts as a member of the team.
 const asTeam = `
 cp .cache/up/kubeconfig .cache/up/administrator
 sed -i 's/^  user:$/&\n    as: member\n    as-groups: [shop-team]/' .cache/up/kubeconfig
@@ -78,7 +78,7 @@ func TestTutorial(t *testing.T) {
 		"python3 -m venv " + python, "source " + python + "/bin/activate", printed(t, install, "`(pip install [^`]*)`")[0],
 		up + " || exit", // set -e ignores a failure before &&.
 		"export {https_proxy,HTTPS_PROXY}=" + offline.URL + " {no_proxy,NO_PROXY}=localhost,127.0.0.1",
-		printed(t, page(t, "guides/roles.md"), block)[0], asTeam,
+		printed(t, page(t, "start/install.md"), block)[0], asTeam,
 	}, slices.Insert(commands, len(commands)-1, detour)...)...)
 	for _, want := range printed(t, lessons, "It prints `([^`]*)`") {
 		says(t, output, "\n"+want+"\n")
@@ -89,7 +89,7 @@ func TestTutorial(t *testing.T) {
 	// After an uninstall, the cluster has Crossplane, and its registry has the packages.
 	t.Run("InstallIntoOwnCluster", func(t *testing.T) {
 		_, path, _ := strings.Cut(up, "&&")
-		shell(t, path, "kubectl wait --for=delete chroma/team chroma/before --timeout=2m", asAdministrator, "kubectl chroma uninstall --yes")
+		shell(t, path, "kubectl wait --for=delete chroma/team --timeout=2m", asAdministrator, "kubectl chroma uninstall --yes")
 		says(t, shell(t, path, "! kubectl chroma check"), "kubectl chroma install")
 		shell(t, path, "REGISTRY="+cluster.Registry, printed(t, install, block)[2], "kubectl chroma check")
 	})

@@ -22,7 +22,7 @@ tests:
             exp_annotations:
               summary: "Chroma apps/demo is down"
               description: "See the cause: kubectl chroma explain demo -n apps"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromadown
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#chromadown
   - name: ChromaNodeLost
     interval: 1m
     input_series:
@@ -41,12 +41,12 @@ tests:
             exp_annotations:
               summary: "A Node of apps/demo does not respond"
               description: "See the Node and the next command: kubectl chroma status demo -n apps"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromanodelost
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#chromanodelost
           - exp_labels: {severity: critical, namespace: apps, valdoperatorrelease: search}
             exp_annotations:
               summary: "A Node of apps/search does not respond"
               description: "See the Node and the next command: kubectl chroma status vor/search -n apps"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromanodelost
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#chromanodelost
   - name: ChromaGatewayFailedRequests
     interval: 1m
     input_series:
@@ -79,17 +79,17 @@ tests:
             exp_annotations:
               summary: "The gateway of Chroma apps/slow has given up requests"
               description: "See why the server was away: kubectl chroma status slow -n apps"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromagatewayfailedrequests
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#chromagatewayfailedrequests
           - exp_labels: {severity: warning, namespace: apps, chroma: busy}
             exp_annotations:
               summary: "The gateway of Chroma apps/busy has given up requests"
               description: "See why the server was away: kubectl chroma status busy -n apps"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromagatewayfailedrequests
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#chromagatewayfailedrequests
           - exp_labels: {severity: warning, namespace: apps, chroma: killed}
             exp_annotations:
               summary: "The gateway of Chroma apps/killed has given up requests"
               description: "See why the server was away: kubectl chroma status killed -n apps"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromagatewayfailedrequests
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#chromagatewayfailedrequests
       - {eval_time: 14m, alertname: ChromaGatewayFailedRequests}
   - name: ChromaDataDamaged
     interval: 1m
@@ -110,12 +110,12 @@ tests:
             exp_annotations:
               summary: "Data of Chroma apps/demo is damaged or missing: IndexDamaged"
               description: "See the fix: kubectl chroma explain demo -n apps"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromadatadamaged
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#chromadatadamaged
           - exp_labels: {severity: critical, namespace: apps, chroma: empty, type: DataIntact, status: "False", reason: DataMissing}
             exp_annotations:
               summary: "Data of Chroma apps/empty is damaged or missing: DataMissing"
               description: "See the fix: kubectl chroma explain empty -n apps"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromadatadamaged
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#chromadatadamaged
   - name: ChromaServerStalled
     interval: 1m
     input_series:
@@ -132,7 +132,7 @@ tests:
             exp_annotations:
               summary: "Chroma apps/demo fails writes, or may have a torn index"
               description: "See the fix: kubectl chroma explain demo -n apps"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromaserverstalled
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#chromaserverstalled
   - name: ChromaWritesRefused
     interval: 1m
     input_series:
@@ -154,7 +154,7 @@ tests:
             exp_annotations:
               summary: "Chroma apps/demo cannot store writes, so it refuses them"
               description: "See the cause: kubectl chroma explain demo -n apps"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromawritesrefused
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#chromawritesrefused
   - name: ChromaVolumeFull
     interval: 1m
     input_series:
@@ -175,7 +175,7 @@ tests:
             exp_annotations:
               summary: "The volume of Chroma apps/demo is full, so additions fail"
               description: "See the size that would do: kubectl chroma explain demo -n apps"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromavolumefull
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#chromavolumefull
   - name: ChromaCannotGrow
     interval: 1m
     input_series:
@@ -200,17 +200,17 @@ tests:
             exp_annotations:
               summary: "Chroma apps/demo needs more space or memory, but cannot grow"
               description: "See the size that would do: kubectl chroma explain demo -n apps"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromacannotgrow
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#chromacannotgrow
           - exp_labels: {severity: warning, namespace: apps, chroma: memory}
             exp_annotations:
               summary: "Chroma apps/memory needs more space or memory, but cannot grow"
               description: "See the size that would do: kubectl chroma explain memory -n apps"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromacannotgrow
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#chromacannotgrow
           - exp_labels: {severity: warning, namespace: apps, chroma: quota}
             exp_annotations:
               summary: "Chroma apps/quota needs more space or memory, but cannot grow"
               description: "See the size that would do: kubectl chroma explain quota -n apps"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromacannotgrow
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#chromacannotgrow
   - name: ChromaOutOfMemory
     interval: 1m
     input_series:
@@ -229,7 +229,7 @@ tests:
             exp_annotations:
               summary: "Chroma apps/demo ran out of memory, and was killed"
               description: "See the size that would do: kubectl chroma explain demo -n apps"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromaoutofmemory
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#chromaoutofmemory
   - name: ChromaVolumeAlmostFull
     interval: 1m
     input_series:
@@ -246,7 +246,7 @@ tests:
             exp_annotations:
               summary: "The volume of Chroma apps/demo is 85% full"
               description: "Raise spec.storage.size or maxSize, or free space, which ends the history: kubectl chroma compact demo -n apps"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromavolumealmostfull
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#chromavolumealmostfull
   - name: ChromaVolumeAlmostFull with free pages
     interval: 1m
     input_series:
@@ -327,27 +327,27 @@ tests:
             exp_annotations:
               summary: "The volume of Chroma apps/present is 83% full"
               description: "Raise spec.storage.size or maxSize, or free space, which ends the history: kubectl chroma compact present -n apps"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromavolumealmostfull
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#chromavolumealmostfull
           - exp_labels: {severity: warning, namespace: apps, chroma: indexes}
             exp_annotations:
               summary: "The volume of Chroma apps/indexes is 95% full"
               description: "Raise spec.storage.size or maxSize, or free space, which ends the history: kubectl chroma compact indexes -n apps"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromavolumealmostfull
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#chromavolumealmostfull
           - exp_labels: {severity: warning, namespace: apps, chroma: unknown}
             exp_annotations:
               summary: "The volume of Chroma apps/unknown is 81% full"
               description: "Raise spec.storage.size or maxSize, or free space, which ends the history: kubectl chroma compact unknown -n apps"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromavolumealmostfull
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#chromavolumealmostfull
           - exp_labels: {severity: warning, namespace: apps, chroma: both}
             exp_annotations:
               summary: "The volume of Chroma apps/both is 92% full"
               description: "Raise spec.storage.size or maxSize, or free space, which ends the history: kubectl chroma compact both -n apps"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromavolumealmostfull
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#chromavolumealmostfull
           - exp_labels: {severity: warning, namespace: apps, chroma: older}
             exp_annotations:
               summary: "The volume of Chroma apps/older is 81% full"
               description: "Raise spec.storage.size or maxSize, or free space, which ends the history: kubectl chroma compact older -n apps"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromavolumealmostfull
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#chromavolumealmostfull
   - name: ChromaMemoryLimitTooLow
     interval: 1m
     input_series:
@@ -391,7 +391,7 @@ tests:
             exp_annotations:
               summary: "With all indexes, Chroma apps/demo needs 85% of its memory limit"
               description: "Raise spec.resources.limits.memory or spec.maxMemory: kubectl edit chroma demo -n apps"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromamemorylimittoolow
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#chromamemorylimittoolow
   - name: ChromaBackupOverdue
     interval: 1m
     input_series:
@@ -408,7 +408,7 @@ tests:
             exp_annotations:
               summary: "Chroma apps/demo has no recent backup: BackupOverdue"
               description: "See the cause: kubectl chroma explain demo -n apps"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromabackupoverdue
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#chromabackupoverdue
   - name: ChromaBackupOverdue while the reason changes
     interval: 1m
     input_series:
@@ -429,7 +429,7 @@ tests:
             exp_annotations:
               summary: "Chroma apps/demo has no recent backup: BackupIncomplete"
               description: "See the cause: kubectl chroma explain demo -n apps"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromabackupoverdue
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#chromabackupoverdue
   - name: ChromaContinuousBackupDelayed
     interval: 1m
     input_series:
@@ -471,12 +471,12 @@ tests:
             exp_annotations:
               summary: "The continuous backup of Chroma apps/never-ran is delayed"
               description: "See the delay: kubectl chroma status never-ran -n apps"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromacontinuousbackupdelayed
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#chromacontinuousbackupdelayed
           - exp_labels: {severity: warning, namespace: apps, chroma: no-metric}
             exp_annotations:
               summary: "The continuous backup of Chroma apps/no-metric is delayed"
               description: "See the delay: kubectl chroma status no-metric -n apps"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromacontinuousbackupdelayed
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#chromacontinuousbackupdelayed
   - name: ChromaBackupShrank
     interval: 1m
     input_series:
@@ -493,12 +493,12 @@ tests:
             exp_annotations:
               summary: "apps/demo seems to have lost records"
               description: "Restore them, or confirm the loss: kubectl chroma explain demo -n apps"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromabackupshrank
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#chromabackupshrank
           - exp_labels: {severity: critical, namespace: apps, valdoperatorrelease: search}
             exp_annotations:
               summary: "apps/search seems to have lost records"
               description: "Restore them, or confirm the loss: kubectl chroma explain vor/search -n apps"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromabackupshrank
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#chromabackupshrank
       - {eval_time: 20m, alertname: ChromaBackupOverdue}
       - {eval_time: 20m, alertname: ValdBackupOverdue}
       - {eval_time: 24m, alertname: ChromaBackupShrank}
@@ -522,12 +522,12 @@ tests:
             exp_annotations:
               summary: "The restore of apps/demo is blocked, incomplete or very slow"
               description: "See the cause: kubectl chroma status demo -n apps"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromarestoreneedsattention
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#chromarestoreneedsattention
           - exp_labels: {severity: critical, namespace: apps, valdoperatorrelease: search}
             exp_annotations:
               summary: "The restore of apps/search is blocked, incomplete or very slow"
               description: "See the cause: kubectl chroma status vor/search -n apps"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromarestoreneedsattention
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#chromarestoreneedsattention
   - name: ChromaRestoreNeedsAttention while backups are held
     interval: 1m
     input_series:
@@ -548,12 +548,12 @@ tests:
             exp_annotations:
               summary: "The restore of apps/demo is blocked, incomplete or very slow"
               description: "See the cause: kubectl chroma status demo -n apps"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromarestoreneedsattention
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#chromarestoreneedsattention
           - exp_labels: {severity: critical, namespace: apps, valdoperatorrelease: search}
             exp_annotations:
               summary: "The restore of apps/search is blocked, incomplete or very slow"
               description: "See the cause: kubectl chroma status vor/search -n apps"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromarestoreneedsattention
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#chromarestoreneedsattention
   - name: ChromaUpgradeBlocked
     interval: 1m
     input_series:
@@ -570,7 +570,7 @@ tests:
             exp_annotations:
               summary: "A change of Chroma apps/demo is blocked: Downgrade"
               description: "See the next step: kubectl chroma explain demo -n apps"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromaupgradeblocked
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#chromaupgradeblocked
   - name: ChromaIndexingStalled
     interval: 1m
     input_series:
@@ -587,7 +587,7 @@ tests:
             exp_annotations:
               summary: "Chroma apps/demo indexes some collections too slowly, or not at all"
               description: "See the fix: kubectl chroma status demo -n apps"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromaindexingstalled
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#chromaindexingstalled
   - name: ChromaGarbageNotCollected
     interval: 1m
     input_series:
@@ -604,7 +604,7 @@ tests:
             exp_annotations:
               summary: "Chroma apps/demo does not delete old versions from its bucket"
               description: "See the fix: kubectl chroma status demo -n apps"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#chromagarbagenotcollected
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#chromagarbagenotcollected
   - name: ValdNeedsAttention
     interval: 1m
     input_series:
@@ -633,17 +633,17 @@ tests:
             exp_annotations:
               summary: "Vald v/a is not ready, has a failing Pod, or holds a change"
               description: "See the cause: kubectl chroma status vor/a -n v"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#valdneedsattention
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#valdneedsattention
           - exp_labels: {severity: warning, namespace: v, valdoperatorrelease: b}
             exp_annotations:
               summary: "Vald v/b is not ready, has a failing Pod, or holds a change"
               description: "See the cause: kubectl chroma status vor/b -n v"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#valdneedsattention
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#valdneedsattention
           - exp_labels: {severity: warning, namespace: v, valdoperatorrelease: c}
             exp_annotations:
               summary: "Vald v/c is not ready, has a failing Pod, or holds a change"
               description: "See the cause: kubectl chroma status vor/c -n v"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#valdneedsattention
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#valdneedsattention
   - name: ValdBackupOverdue
     interval: 1m
     input_series:
@@ -667,7 +667,7 @@ tests:
             exp_annotations:
               summary: "Vald search/prod has no recent backup: BackupIncomplete"
               description: "See the cause: kubectl chroma status vor/prod -n search"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#valdbackupoverdue
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#valdbackupoverdue
   - name: CrossplaneDown
     interval: 1m
     input_series:
@@ -682,7 +682,7 @@ tests:
             exp_annotations:
               summary: "Crossplane is down, so nothing reconciles the Chromas"
               description: "See the cause: kubectl describe pods -n crossplane-system -l app=crossplane"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#crossplanedown
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#crossplanedown
   - name: FunctionChromaFailing
     interval: 1m
     input_series:
@@ -705,14 +705,14 @@ tests:
             exp_annotations:
               summary: "Crossplane cannot reconcile Chroma apps/demo"
               description: "See whether the function is healthy: kubectl get functions"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#functionchromafailing
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#functionchromafailing
           - exp_labels: {severity: critical, namespace: apps, chroma: claim, customresource_kind: XChroma, type: Synced, status: "False", reason: ReconcileError}
             exp_annotations:
               summary: "Crossplane cannot reconcile XChroma apps/claim"
               description: "See whether the function is healthy: kubectl get functions"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#functionchromafailing
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#functionchromafailing
           - exp_labels: {severity: critical, namespace: vald, valdoperatorrelease: search, customresource_kind: ValdOperatorRelease, type: Synced, status: "False", reason: ReconcileError}
             exp_annotations:
               summary: "Crossplane cannot reconcile ValdOperatorRelease vald/search"
               description: "See whether the function is healthy: kubectl get functions"
-              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/guides/monitoring.md#functionchromafailing
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/reference/alerts.md#functionchromafailing

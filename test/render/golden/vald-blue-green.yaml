@@ -7,6 +7,9 @@ metadata:
 spec:
   crossplane:
     resourceRefs:
+    - apiVersion: networking.k8s.io/v1
+      kind: NetworkPolicy
+      name: access-vald-blue
     - apiVersion: vald.vdaas.org/v1
       kind: ValdRelease
       name: vald-blue
@@ -38,8 +41,8 @@ status:
     status: Unknown
     type: WaitingCreateVrs
   - lastTransitionTime: "2024-01-01T00:00:00Z"
-    message: The agents index new vectors every 1h, and save indexed vectors every
-      10m. A crash loses the rest.
+    message: The agents index new vectors every 20s, and save indexed vectors every
+      1m. A crash loses the rest.
     reason: SavedRegularly
     status: "True"
     type: VectorsSaved
@@ -56,13 +59,50 @@ status:
   progress:
     completed: 1
     total: 3
-  specHash: ec00d9ce3436d90be1a706442eecf614
+  specHash: 81a98c1b0ed3f0750a0ef4ea60ef9969
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: access-blue
+  labels:
+    crossplane.io/composite: blue
+    vald.vdaas.org/managed-resource: NetworkPolicy
+    vald.vdaas.org/operator-release: blue
+  name: access-vald-blue
+  namespace: vald
+  ownerReferences:
+  - apiVersion: vald.vdaas.org/v1
+    blockOwnerDeletion: true
+    controller: true
+    kind: ValdOperatorRelease
+    name: blue
+    uid: 6de7399e-1243-5b37-a542-569f9bac4b5e
+spec:
+  ingress:
+  - from:
+    - podSelector: {}
+  podSelector:
+    matchExpressions:
+    - key: app
+      operator: In
+      values:
+      - vald-agent
+      - vald-discoverer
+      - vald-manager-index
+    matchLabels:
+      app.kubernetes.io/instance: vald-blue
+      app.kubernetes.io/name: vald
+  policyTypes:
+  - Ingress
 ---
 apiVersion: vald.vdaas.org/v1
 kind: ValdRelease
 metadata:
   annotations:
     crossplane.io/composition-resource-name: valdrelease-blue
+    vald.vdaas.org/defaults: Safe
   labels:
     app.kubernetes.io/managed-by: vald.vdaas.org
     crossplane.io/composite: blue
@@ -97,14 +137,14 @@ spec:
       auto_index_duration_limit: -1h
       auto_save_index_duration: -1h
       bulk_insert_chunk_size: 10
-      creation_edge_size: 20
+      creation_edge_size: 50
       dimension: 768
       distance_type: l2
       enable_copy_on_write: true
       enable_in_memory_mode: false
       index_path: /var/ngt/index
       object_type: float
-      search_edge_size: 50
+      search_edge_size: 100
     nodeSelector:
       namespace: vald
       type: agent
@@ -112,7 +152,7 @@ spec:
       accessMode: ReadWriteOnce
       enabled: true
       size: 25Gi
-      storageClass: standard
+      storageClass: ""
     podManagementPolicy: Parallel
     resources:
       limits:
@@ -141,7 +181,7 @@ spec:
       whenUnsatisfiable: DoNotSchedule
   defaults:
     image:
-      tag: nightly
+      tag: v1.8.1
     logging:
       format: raw
       level: warn
@@ -163,12 +203,12 @@ spec:
     time_zone: Asia/Tokyo
   discoverer:
     clusterRole:
-      name: vald
+      enabled: false
+      name: function-chroma:vald-discoverer
     clusterRoleBinding:
-      name: vald
+      name: function-chroma:vald-discoverer:vald
     discoverer:
       discovery_duration: 200ms
-    externalTrafficPolicy: Local
     image:
       pullPolicy: IfNotPresent
     kind: DaemonSet
@@ -189,7 +229,7 @@ spec:
     rollingUpdate:
       maxSurge: 30%
       maxUnavailable: 0%
-    serviceType: NodePort
+    serviceType: ClusterIP
     tolerations:
     - effect: NoSchedule
       key: namespace
@@ -240,7 +280,7 @@ spec:
       rollingUpdate:
         maxSurge: 25%
         maxUnavailable: 10%
-      serviceType: NodePort
+      serviceType: ClusterIP
       tolerations:
       - effect: NoSchedule
         key: namespace
@@ -265,10 +305,11 @@ spec:
       image:
         pullPolicy: IfNotPresent
       indexer:
-        auto_index_check_duration: 1m
+        auto_index_check_duration: 20s
         auto_index_duration_limit: 1h
-        auto_save_index_duration_limit: 10m
-        auto_save_index_wait_duration: 10m
+        auto_index_length: 1
+        auto_save_index_duration_limit: 1m
+        auto_save_index_wait_duration: 1m
         concurrency: 1
       logging:
         format: raw

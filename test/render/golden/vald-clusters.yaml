@@ -7,6 +7,15 @@ metadata:
 spec:
   crossplane:
     resourceRefs:
+    - apiVersion: networking.k8s.io/v1
+      kind: NetworkPolicy
+      name: access-vald-osaka
+    - apiVersion: networking.k8s.io/v1
+      kind: NetworkPolicy
+      name: access-vald-taiwan
+    - apiVersion: networking.k8s.io/v1
+      kind: NetworkPolicy
+      name: access-vald-tokyo
     - apiVersion: vald.vdaas.org/v1
       kind: ValdRelease
       name: vald-osaka
@@ -82,13 +91,122 @@ status:
   progress:
     completed: 1
     total: 3
-  specHash: 2d9397072325745eaa409d52feb02017
+  specHash: eec7275fb93abb482b54a50cdca4cea8
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: access-osaka
+  labels:
+    crossplane.io/composite: search
+    vald.vdaas.org/managed-resource: NetworkPolicy
+    vald.vdaas.org/operator-release: search
+  name: access-vald-osaka
+  namespace: vald
+  ownerReferences:
+  - apiVersion: vald.vdaas.org/v1
+    blockOwnerDeletion: true
+    controller: true
+    kind: ValdOperatorRelease
+    name: search
+    uid: 8aa51358-fab9-5978-8dbf-4eeed4605502
+spec:
+  ingress:
+  - from:
+    - podSelector: {}
+  podSelector:
+    matchExpressions:
+    - key: app
+      operator: In
+      values:
+      - vald-agent
+      - vald-discoverer
+      - vald-lb-gateway
+    matchLabels:
+      app.kubernetes.io/instance: vald-osaka
+      app.kubernetes.io/name: vald
+  policyTypes:
+  - Ingress
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: access-taiwan
+  labels:
+    crossplane.io/composite: search
+    vald.vdaas.org/managed-resource: NetworkPolicy
+    vald.vdaas.org/operator-release: search
+  name: access-vald-taiwan
+  namespace: vald
+  ownerReferences:
+  - apiVersion: vald.vdaas.org/v1
+    blockOwnerDeletion: true
+    controller: true
+    kind: ValdOperatorRelease
+    name: search
+    uid: 8aa51358-fab9-5978-8dbf-4eeed4605502
+spec:
+  ingress:
+  - from:
+    - podSelector: {}
+  podSelector:
+    matchExpressions:
+    - key: app
+      operator: In
+      values:
+      - vald-agent
+      - vald-discoverer
+      - vald-lb-gateway
+    matchLabels:
+      app.kubernetes.io/instance: vald-taiwan
+      app.kubernetes.io/name: vald
+  policyTypes:
+  - Ingress
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: access-tokyo
+  labels:
+    crossplane.io/composite: search
+    vald.vdaas.org/managed-resource: NetworkPolicy
+    vald.vdaas.org/operator-release: search
+  name: access-vald-tokyo
+  namespace: vald
+  ownerReferences:
+  - apiVersion: vald.vdaas.org/v1
+    blockOwnerDeletion: true
+    controller: true
+    kind: ValdOperatorRelease
+    name: search
+    uid: 8aa51358-fab9-5978-8dbf-4eeed4605502
+spec:
+  ingress:
+  - from:
+    - podSelector: {}
+  podSelector:
+    matchExpressions:
+    - key: app
+      operator: In
+      values:
+      - vald-agent
+      - vald-discoverer
+      - vald-lb-gateway
+    matchLabels:
+      app.kubernetes.io/instance: vald-tokyo
+      app.kubernetes.io/name: vald
+  policyTypes:
+  - Ingress
 ---
 apiVersion: vald.vdaas.org/v1
 kind: ValdRelease
 metadata:
   annotations:
     crossplane.io/composition-resource-name: valdrelease-osaka
+    vald.vdaas.org/defaults: Safe
   labels:
     app.kubernetes.io/managed-by: vald.vdaas.org
     crossplane.io/composite: search
@@ -123,14 +241,14 @@ spec:
       auto_index_duration_limit: -1h
       auto_save_index_duration: -1h
       bulk_insert_chunk_size: 10
-      creation_edge_size: 20
+      creation_edge_size: 50
       dimension: 768
       distance_type: cos
       enable_copy_on_write: true
       enable_in_memory_mode: false
       index_path: /var/ngt/index
       object_type: float
-      search_edge_size: 50
+      search_edge_size: 100
     nodeSelector:
       namespace: vald
       type: agent
@@ -138,7 +256,7 @@ spec:
       accessMode: ReadWriteOnce
       enabled: true
       size: 44Gi
-      storageClass: standard
+      storageClass: ""
     podManagementPolicy: Parallel
     resources:
       limits:
@@ -167,7 +285,7 @@ spec:
       whenUnsatisfiable: DoNotSchedule
   defaults:
     image:
-      tag: nightly
+      tag: v1.8.1
     logging:
       format: raw
       level: warn
@@ -189,9 +307,10 @@ spec:
     time_zone: Asia/Tokyo
   discoverer:
     clusterRole:
-      name: vald
+      enabled: false
+      name: function-chroma:vald-discoverer
     clusterRoleBinding:
-      name: vald
+      name: function-chroma:vald-discoverer:vald
     discoverer:
       discovery_duration: 200ms
     image:
@@ -338,6 +457,7 @@ kind: ValdRelease
 metadata:
   annotations:
     crossplane.io/composition-resource-name: valdrelease-taiwan
+    vald.vdaas.org/defaults: Safe
   labels:
     app.kubernetes.io/managed-by: vald.vdaas.org
     crossplane.io/composite: search
@@ -372,14 +492,14 @@ spec:
       auto_index_duration_limit: -1h
       auto_save_index_duration: -1h
       bulk_insert_chunk_size: 10
-      creation_edge_size: 20
+      creation_edge_size: 50
       dimension: 768
       distance_type: cos
       enable_copy_on_write: true
       enable_in_memory_mode: false
       index_path: /var/ngt/index
       object_type: float
-      search_edge_size: 50
+      search_edge_size: 100
     nodeSelector:
       namespace: vald
       type: agent
@@ -387,7 +507,7 @@ spec:
       accessMode: ReadWriteOnce
       enabled: true
       size: 44Gi
-      storageClass: standard
+      storageClass: ""
     podManagementPolicy: Parallel
     resources:
       limits:
@@ -416,7 +536,7 @@ spec:
       whenUnsatisfiable: DoNotSchedule
   defaults:
     image:
-      tag: nightly
+      tag: v1.8.1
     logging:
       format: raw
       level: warn
@@ -438,9 +558,10 @@ spec:
     time_zone: Asia/Tokyo
   discoverer:
     clusterRole:
-      name: vald
+      enabled: false
+      name: function-chroma:vald-discoverer
     clusterRoleBinding:
-      name: vald
+      name: function-chroma:vald-discoverer:vald
     discoverer:
       discovery_duration: 200ms
     image:
@@ -587,6 +708,7 @@ kind: ValdRelease
 metadata:
   annotations:
     crossplane.io/composition-resource-name: valdrelease-tokyo
+    vald.vdaas.org/defaults: Safe
   labels:
     app.kubernetes.io/managed-by: vald.vdaas.org
     crossplane.io/composite: search
@@ -621,14 +743,14 @@ spec:
       auto_index_duration_limit: -1h
       auto_save_index_duration: -1h
       bulk_insert_chunk_size: 10
-      creation_edge_size: 20
+      creation_edge_size: 50
       dimension: 768
       distance_type: cos
       enable_copy_on_write: true
       enable_in_memory_mode: false
       index_path: /var/ngt/index
       object_type: float
-      search_edge_size: 50
+      search_edge_size: 100
     nodeSelector:
       namespace: vald
       type: agent
@@ -636,7 +758,7 @@ spec:
       accessMode: ReadWriteOnce
       enabled: true
       size: 44Gi
-      storageClass: standard
+      storageClass: ""
     podManagementPolicy: Parallel
     resources:
       limits:
@@ -665,7 +787,7 @@ spec:
       whenUnsatisfiable: DoNotSchedule
   defaults:
     image:
-      tag: nightly
+      tag: v1.8.1
     logging:
       format: raw
       level: warn
@@ -687,9 +809,10 @@ spec:
     time_zone: Asia/Tokyo
   discoverer:
     clusterRole:
-      name: vald
+      enabled: false
+      name: function-chroma:vald-discoverer
     clusterRoleBinding:
-      name: vald
+      name: function-chroma:vald-discoverer:vald
     discoverer:
       discovery_duration: 200ms
     image:

@@ -7,6 +7,9 @@ metadata:
 spec:
   crossplane:
     resourceRefs:
+    - apiVersion: networking.k8s.io/v1
+      kind: NetworkPolicy
+      name: access-vald-kind
     - apiVersion: vald.vdaas.org/v1
       kind: ValdRelease
       name: vald-kind
@@ -56,13 +59,51 @@ status:
   progress:
     completed: 1
     total: 3
-  specHash: 3aac1cbfd54c27e7858b43982558889c
+  specHash: ddc3bec44709959b9062a43e0c6b967c
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: access-kind
+  labels:
+    crossplane.io/composite: small
+    vald.vdaas.org/managed-resource: NetworkPolicy
+    vald.vdaas.org/operator-release: small
+  name: access-vald-kind
+  namespace: vald
+  ownerReferences:
+  - apiVersion: vald.vdaas.org/v1
+    blockOwnerDeletion: true
+    controller: true
+    kind: ValdOperatorRelease
+    name: small
+    uid: 9f102ed5-4ee4-5a9d-84af-bc73747e223d
+spec:
+  ingress:
+  - from:
+    - podSelector: {}
+  podSelector:
+    matchExpressions:
+    - key: app
+      operator: In
+      values:
+      - vald-agent
+      - vald-discoverer
+      - vald-lb-gateway
+      - vald-manager-index
+    matchLabels:
+      app.kubernetes.io/instance: vald-kind
+      app.kubernetes.io/name: vald
+  policyTypes:
+  - Ingress
 ---
 apiVersion: vald.vdaas.org/v1
 kind: ValdRelease
 metadata:
   annotations:
     crossplane.io/composition-resource-name: valdrelease-kind
+    vald.vdaas.org/defaults: Safe
   labels:
     app.kubernetes.io/managed-by: vald.vdaas.org
     crossplane.io/composite: small
@@ -97,14 +138,14 @@ spec:
       auto_index_duration_limit: -1h
       auto_save_index_duration: -1h
       bulk_insert_chunk_size: 10
-      creation_edge_size: 20
+      creation_edge_size: 50
       dimension: 3
       distance_type: l2
       enable_copy_on_write: true
       enable_in_memory_mode: false
       index_path: /var/ngt/index
       object_type: float
-      search_edge_size: 50
+      search_edge_size: 100
     nodeSelector:
       namespace: vald
       type: general
@@ -163,9 +204,10 @@ spec:
     time_zone: Asia/Tokyo
   discoverer:
     clusterRole:
-      name: vald
+      enabled: false
+      name: function-chroma:vald-discoverer
     clusterRoleBinding:
-      name: vald
+      name: function-chroma:vald-discoverer:vald
     discoverer:
       discovery_duration: 200ms
     image:

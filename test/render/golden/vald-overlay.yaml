@@ -7,6 +7,9 @@ metadata:
 spec:
   crossplane:
     resourceRefs:
+    - apiVersion: networking.k8s.io/v1
+      kind: NetworkPolicy
+      name: access-vald-tuned
     - apiVersion: vald.vdaas.org/v1
       kind: ValdRelease
       name: vald-tuned
@@ -38,8 +41,8 @@ status:
     status: Unknown
     type: WaitingCreateVrs
   - lastTransitionTime: "2024-01-01T00:00:00Z"
-    message: The agents index new vectors every 1h, and save indexed vectors every
-      10m. A crash loses the rest.
+    message: The agents index new vectors every 20s, and save indexed vectors every
+      1m. A crash loses the rest.
     reason: SavedRegularly
     status: "True"
     type: VectorsSaved
@@ -56,13 +59,51 @@ status:
   progress:
     completed: 1
     total: 3
-  specHash: 529503e0d2c0d716e13825a6287ae9bd
+  specHash: be0566a78db0bbc9bae5e421cff16077
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: access-tuned
+  labels:
+    crossplane.io/composite: tuned
+    vald.vdaas.org/managed-resource: NetworkPolicy
+    vald.vdaas.org/operator-release: tuned
+  name: access-vald-tuned
+  namespace: vald
+  ownerReferences:
+  - apiVersion: vald.vdaas.org/v1
+    blockOwnerDeletion: true
+    controller: true
+    kind: ValdOperatorRelease
+    name: tuned
+    uid: a1948d25-9a22-5e12-9e60-7a3d589cc732
+spec:
+  ingress:
+  - from:
+    - podSelector: {}
+  podSelector:
+    matchExpressions:
+    - key: app
+      operator: In
+      values:
+      - vald-agent
+      - vald-discoverer
+      - vald-lb-gateway
+      - vald-manager-index
+    matchLabels:
+      app.kubernetes.io/instance: vald-tuned
+      app.kubernetes.io/name: vald
+  policyTypes:
+  - Ingress
 ---
 apiVersion: vald.vdaas.org/v1
 kind: ValdRelease
 metadata:
   annotations:
     crossplane.io/composition-resource-name: valdrelease-tuned
+    vald.vdaas.org/defaults: Safe
   labels:
     app.kubernetes.io/managed-by: vald.vdaas.org
     crossplane.io/composite: tuned
@@ -98,14 +139,14 @@ spec:
       auto_index_duration_limit: -1h
       auto_save_index_duration: -1h
       bulk_insert_chunk_size: 100
-      creation_edge_size: 20
+      creation_edge_size: 50
       dimension: 768
       distance_type: l2
       enable_copy_on_write: true
       enable_in_memory_mode: false
       index_path: /var/ngt/index
       object_type: float
-      search_edge_size: 50
+      search_edge_size: 100
     nodeSelector:
       kubernetes.io/arch: amd64
       namespace: vald
@@ -114,7 +155,7 @@ spec:
       accessMode: ReadWriteOnce
       enabled: true
       size: 25Gi
-      storageClass: standard
+      storageClass: ""
     podManagementPolicy: Parallel
     resources:
       limits:
@@ -159,12 +200,12 @@ spec:
     time_zone: UTC
   discoverer:
     clusterRole:
-      name: vald
+      enabled: false
+      name: function-chroma:vald-discoverer
     clusterRoleBinding:
-      name: vald
+      name: function-chroma:vald-discoverer:vald
     discoverer:
       discovery_duration: 200ms
-    externalTrafficPolicy: Local
     image:
       pullPolicy: IfNotPresent
     kind: DaemonSet
@@ -185,7 +226,7 @@ spec:
     rollingUpdate:
       maxSurge: 30%
       maxUnavailable: 0%
-    serviceType: NodePort
+    serviceType: ClusterIP
     tolerations:
     - effect: NoSchedule
       key: namespace
@@ -235,7 +276,7 @@ spec:
       rollingUpdate:
         maxSurge: 25%
         maxUnavailable: 10%
-      serviceType: NodePort
+      serviceType: ClusterIP
       tolerations:
       - effect: NoSchedule
         key: namespace
@@ -260,10 +301,11 @@ spec:
       image:
         pullPolicy: IfNotPresent
       indexer:
-        auto_index_check_duration: 1m
+        auto_index_check_duration: 20s
         auto_index_duration_limit: 1h
-        auto_save_index_duration_limit: 10m
-        auto_save_index_wait_duration: 10m
+        auto_index_length: 1
+        auto_save_index_duration_limit: 1m
+        auto_save_index_wait_duration: 1m
         concurrency: 1
       logging:
         format: raw

@@ -6,7 +6,10 @@ metadata:
   namespace: vald
 spec:
   crossplane:
-    resourceRefs: []
+    resourceRefs:
+    - apiVersion: networking.k8s.io/v1
+      kind: NetworkPolicy
+      name: access-vald-shop
 status:
   clusters:
   - active: true
@@ -36,8 +39,8 @@ status:
     status: Unknown
     type: WaitingCreateVrs
   - lastTransitionTime: "2024-01-01T00:00:00Z"
-    message: The agents index new vectors every 1m, and save indexed vectors every
-      10m. A crash loses the rest.
+    message: The agents index new vectors every 20s, and save indexed vectors every
+      1m. A crash loses the rest.
     reason: SavedRegularly
     status: "True"
     type: VectorsSaved
@@ -73,7 +76,43 @@ status:
     phase: Choosing
     pod: my-vor-restore-dcae0309
     time: "2024-01-01T00:00:00Z"
-  specHash: 09b57e8a06c41a11cd945aed230dd7bd
+  specHash: 3df8f8ea75b9a15cb0fb97479a8a7e01
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: access-shop
+  labels:
+    crossplane.io/composite: my-vor
+    vald.vdaas.org/managed-resource: NetworkPolicy
+    vald.vdaas.org/operator-release: my-vor
+  name: access-vald-shop
+  namespace: vald
+  ownerReferences:
+  - apiVersion: vald.vdaas.org/v1
+    blockOwnerDeletion: true
+    controller: true
+    kind: ValdOperatorRelease
+    name: my-vor
+    uid: 82d8b7b3-9ebc-54b4-95a1-b5eabaa537ce
+spec:
+  ingress:
+  - from:
+    - podSelector: {}
+  podSelector:
+    matchExpressions:
+    - key: app
+      operator: In
+      values:
+      - vald-agent
+      - vald-discoverer
+      - vald-manager-index
+    matchLabels:
+      app.kubernetes.io/instance: vald-shop
+      app.kubernetes.io/name: vald
+  policyTypes:
+  - Ingress
 ---
 apiVersion: render.crossplane.io/v1beta1
 kind: Result

@@ -190,6 +190,12 @@ spec:
           containerName: chroma
           divisor: "1"
           resource: limits.memory
+    - name: CHROMA_NODE_STORAGE
+      valueFrom:
+        resourceFieldRef:
+          containerName: watch
+          divisor: "1"
+          resource: limits.ephemeral-storage
     image: ghcr.io/function-chroma/function-chroma:v0.1.0
     name: watch
     ports:
@@ -262,6 +268,12 @@ spec:
           containerName: chroma
           divisor: "1"
           resource: limits.memory
+    - name: CHROMA_NODE_STORAGE
+      valueFrom:
+        resourceFieldRef:
+          containerName: watch
+          divisor: "1"
+          resource: limits.ephemeral-storage
     - name: CHROMA_NEEDS_DATA
       valueFrom:
         fieldRef:

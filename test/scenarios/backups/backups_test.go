@@ -32,7 +32,7 @@ func TestBackupsFromFirstToLast(t *testing.T) {
 			vald,
 			"export --vald-gateway=vald-lb-gateway.default.svc:8081 --vald-agent=vald-agent-0.vald-agent.default.svc:8081 " +
 				"--vald-agent=vald-agent-1.vald-agent.default.svc:8081 --folder=/tmp --uid=UID " +
-				"--namespace=default --name=vald:demo --product=vald --image=vdaas/vald-agent-ngt:nightly --keep=daily=7",
+				"--namespace=default --name=vald:demo --product=vald --image=vdaas/vald-agent-ngt:v1.8.1 --keep=daily=7",
 			"kubectl chroma backup create vor/demo -n default --wait", "5 vectors",
 		},
 	} {

@@ -1,10 +1,13 @@
 package backups_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/exit"
@@ -34,6 +37,28 @@ func TestRestoreEndsWarningOfLoss(t *testing.T) {
 		w.expect(finding.BackupReady, "True BackupSucceeded")
 		if !strings.Contains(w.command(), want) || w.restore("phase") != string(chroma.RestoreRefused) {
 			t.Errorf("want %q after a refused restore, got the phase %s and: %s", want, w.restore("phase"), w.command())
+		}
+	})
+}
+
+func TestRestoreOnCreateKeepsAlarm(t *testing.T) {
+	skip.Below(t, level.Merge)
+	forEachSystem(t, func(t *testing.T, of system) {
+		t.Helper()
+		for _, hasFiles := range slices.Compact([]bool{false, of == singleNode}) {
+			long, later := metav1.NewTime(time.Unix(1e8, 0)), metav1.NewTime(time.Unix(5e9, 0))
+			r := &repository{latest: "cccc", hasFiles: hasFiles, alarm: &chroma.BackupStatus{
+				Snapshot: "cccc", Time: long, Method: chroma.BackupThroughAPI, Loss: &chroma.BackupLoss{Snapshot: "aaaa", Time: long, WarnUntil: later},
+			}}
+			w := createWith(t, of, scheduled, r)
+			w.wait()
+			w.expect(finding.DataRestored, "True Restored")
+			w.expect(finding.BackupReady, "False BackupShrank", "kubectl chroma restore aaaa")
+			if message := w.restore("message"); strings.Contains(message, "{") {
+				t.Errorf("want the text of the result, got %s", message)
+			}
+			w.request(chroma.RestoreRequest{Snapshot: "aaaa", Existing: chroma.KeepExisting})
+			w.expect(finding.BackupReady, "True BackupSucceeded", "aaaa has been restored since")
 		}
 	})
 }

@@ -29,6 +29,9 @@ type repository struct {
 	hasOtherData        bool
 	// origin is that of the last backup.
 	origin string
+	// alarm is the last backup, if it reports a loss. With hasFiles, it has the files of a volume.
+	alarm    *chroma.BackupStatus
+	hasFiles bool
 
 	// lacksData says that the server has none or a part of its data. isNew says that it has never had clients.
 	lacksData, isNew bool
@@ -60,8 +63,15 @@ func (r *repository) run(written []string) (code int32, message string) {
 		} else if !r.hasOtherData {
 			r.lacksData = true
 		}
-		if r.writeEnds == exit.Fine && told.Vald.Gateway != "" {
-			text, _ := json.Marshal(report.Restore{Message: "Wrote " + snapshot + ".", Agents: map[string]int64{"vald-agent-1": 390}})
+		result := report.Restore{Message: "Wrote " + snapshot + "."}
+		if told.Vald.Gateway != "" {
+			result.Agents = map[string]int64{"vald-agent-1": 390}
+		}
+		if snapshot == r.latest {
+			result.Alarm = r.alarm
+		}
+		if r.writeEnds == exit.Fine && (result.Agents != nil || result.Alarm != nil) {
+			text, _ := json.Marshal(result)
 			return 0, string(text)
 		}
 		return int32(r.writeEnds), "Wrote " + snapshot + "."
@@ -76,6 +86,9 @@ func (r *repository) run(written []string) (code int32, message string) {
 		return found(report.FoundNoBackup, "")
 	case !onCreate && r.hasOtherData && !told.OnlyMissing && !told.Overwrite:
 		return int32(exit.Refused), "the target has other data"
+	case fills && r.hasFiles:
+		text, _ := json.Marshal(report.Restore{Snapshot: snapshot, Message: "Restored the files.", Alarm: r.alarm})
+		return 0, string(text)
 	case fills:
 		r.chosen, r.chosenBy = snapshot, fill.ID
 		fallthrough

@@ -142,6 +142,9 @@ func (o *oracle) mayDelete(change store.Change) {
 		}
 		return
 	}
+	if before.GetKind() == "PodDisruptionBudget" { // It follows the replicas, which complete checks.
+		return
+	}
 	if o.roles[version.Commit][role] {
 		o.t.Fatalf("%s was dropped", change.Key)
 	}

@@ -1,6 +1,7 @@
 package distributed_test
 
 import (
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -10,6 +11,8 @@ import (
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/decider/distributed"
+	"github.com/function-chroma/function-chroma/function/decider/distributed/chart"
+	"github.com/function-chroma/function-chroma/function/shared/reconcile"
 	"github.com/function-chroma/function-chroma/internal/simulator"
 	"github.com/function-chroma/function-chroma/internal/simulator/store"
 )
@@ -103,19 +106,28 @@ func (s *system) observed() []string {
 // complete says whether the version has all its objects and no others, and whether the MemberLists have all ready Pods. The
 // completed Job may be deleted.
 func (s *system) complete(version string) bool {
-	roles := map[string]bool{}
+	of, _ := distributed.Version(version)
+	wanted, roles := maps.Clone(s.oracle.roles[version]), map[string]bool{}
+	for _, component := range of.Components { // Only several replicas have a PodDisruptionBudget.
+		own, _ := s.spec[component.Name].(map[string]any)
+		if replicas, has := own["replicas"]; has {
+			budget := chart.RoleOf("PodDisruptionBudget", component.Workload)
+			if delete(wanted, budget); *reconcile.Convert[int](replicas) > 1 {
+				wanted[budget] = true
+			}
+		}
+	}
 	for _, role := range s.observed() {
-		if !s.oracle.roles[version][role] {
+		if !wanted[role] {
 			return false
 		}
 		roles[role] = true
 	}
-	for role := range s.oracle.roles[version] {
+	for role := range wanted {
 		if !roles[role] && role != "job-sysdb-migration-"+version {
 			return false
 		}
 	}
-	of, _ := distributed.Version(version)
 	for _, component := range of.Components {
 		if component.MemberList == "" {
 			continue

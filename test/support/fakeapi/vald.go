@@ -71,8 +71,10 @@ func (v *Vald) answer(pod, method string) []byte {
 	case "IndexInfo":
 		return slices.Concat(number(1, 5000), number(2, 20))
 	case "IndexProperty":
+		const edges = 50
 		index := cmp.Or(v.Indexes[pod], ValdIndex{768, "L2", "Float"})
-		property := nested(2, number(1, index.Dimension), nested(3, []byte(index.ObjectType)), nested(4, []byte(index.DistanceType)))
+		property := nested(2, number(1, index.Dimension), nested(3, []byte(index.ObjectType)), nested(4, []byte(index.DistanceType)),
+			number(21, edges), number(22, edges))
 		return nested(1, nested(1, []byte(pod)), property)
 	case "GetObject":
 		return v.vector

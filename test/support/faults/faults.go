@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
@@ -43,6 +44,10 @@ type state struct {
 	held      map[store.Key]func()
 	interrupt func(actor string)
 	stale     map[schema.GroupVersionKind]informer
+
+	// room is what the nodes have left for one Pod, and driver what limits the expansion of volumes.
+	room   corev1.ResourceList
+	driver Driver
 
 	refusals       []*Refusal
 	webhook        func(image string) string

@@ -226,6 +226,7 @@ func Commands() []Command {
 		{"restore", firm(both(both(append(reading(), need("create", groupChroma, "chromas"), patch,
 			like("patch", groupVald, "valdoperatorreleases"), like("get", "", "persistentvolumes"), like("list", "", "nodes"),
 			like("patch", "", "persistentvolumes"), like("delete", "", "persistentvolumeclaims"), forward(), like("get", "", "secrets"),
+			like("delete", groupChroma, "chromas"), like("delete", "batch", "jobs"), like("get", "", "pods/proxy"),
 		), transferring()), release()), getPVCs)},
 		{"status", both(append(view(), forward(), like("get", "", "secrets"), like("get", "", "pods/proxy"), like("get", "", "pods/log"),
 			like("list", groupChroma, "chromas"), like("list", groupVald, "valdoperatorreleases"), like("list", "networking.k8s.io", "networkpolicies")), parts())},

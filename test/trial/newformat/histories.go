@@ -36,7 +36,7 @@ func histories(ctx context.Context, table []compatibility.Format, server string,
 		return fmt.Errorf("cannot write the overlay: %w", err)
 	}
 	command := exec.CommandContext(ctx, "go", "test", "-vet=off", "-count=1", "-timeout=180m", "-overlay="+overlay,
-		"-run=^(TestHistories|TestTimelines|TestRoutes)$", "./test/history", "./agent/proxy")
+		"-run=^(TestHistories|TestTimelines|TestBrakeRefusesAdditions|TestRoutes)$", "./test/history", "./agent/proxy")
 	// With CI set, a test that cannot run fails instead of being skipped.
 	command.Env = append(os.Environ(), "CI=true", "HISTORIES="+strconv.Itoa(count), "HISTORY_SERVER="+server)
 	command.Stdout, command.Stderr = os.Stderr, os.Stderr

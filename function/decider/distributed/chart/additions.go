@@ -13,7 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
 
-// Without a profile, spec.access and spec.gateway, our objects have only these additions to the chart's:
+// With the profile Chart, and without spec.access and spec.gateway, our objects have only these additions to the chart's:
 //
 //   - the label of the Chroma on each object, but not on Pod templates;
 //   - enableServiceLinks: false on Pod templates. Otherwise a Service named chroma sets CHROMA_PORT, which Chroma reads;

@@ -29,7 +29,7 @@ type Version struct {
 
 	// templates of the objects, tier by tier.
 	templates []template
-	// configs are the decoded config files by component. Only a profile needs them.
+	// configs are the decoded config files by component. Only the profile Production needs them.
 	configs func() map[string]profile.Config
 }
 

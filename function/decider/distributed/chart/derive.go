@@ -32,13 +32,14 @@ func Derive(name, namespace string, spec v1alpha1.Distributed, version Version) 
 			Secret:   spec.ObjectStorage.S3.CredentialsSecret.Name,
 			CASecret: cmp.Or(spec.ObjectStorage.S3.CASecret, &v1alpha1.SecretReference{}).Name,
 		},
+		Profile:    spec.Profile,
 		AllowReset: spec.Frontend != nil && spec.Frontend.AllowReset,
 		Components: make(map[string]ComponentValues, len(version.Components)),
 	}
 	if wrong := validate(values); !wrong.None() {
 		return Values{}, wrong
 	}
-	if spec.Profile == v1alpha1.ProfileProduction {
+	if spec.Profile != v1alpha1.ProfileChart {
 		values.Production = &profile.Production{MaxRequests: cmp.Or(spec.Frontend, &v1alpha1.Frontend{}).MaxConcurrentRequests}
 	}
 	specified := *reconcile.Convert[map[string]json.RawMessage](spec)

@@ -54,7 +54,7 @@ func TestDeriveRefused(t *testing.T) {
 			reason:  "the merge is by leaf, so a request alone can pass the chart's limit, which the API server refuses",
 			version: v52ce844.Version(),
 			change: func(d *v1alpha1.Distributed) {
-				d.QueryService = &v1alpha1.Component{Resources: &v1alpha1.Resources{Requests: quantities("2", "")}}
+				d.Profile, d.QueryService = v1alpha1.ProfileChart, &v1alpha1.Component{Resources: &v1alpha1.Resources{Requests: quantities("2", "")}}
 			},
 			want: finding.New(finding.RequestAboveLimit,
 				finding.Facts{"resources": "spec.distributed.queryService.resources", "resource": "cpu", "request": "2", "limit": "100m"}),
@@ -117,7 +117,7 @@ func sysdbCommand(version chart.Version, values chart.Values) string {
 }
 
 // quoted words of a shell.
-var quoted = regexp.MustCompile(`'[^']*'|"\$[A-Z_]+"`)
+var quoted = regexp.MustCompile(`"''"|'[^']*'|"\$[A-Z_]+"`)
 
 // TestDeriveInert gives every value that reaches the sysdb's shell or a URL any text. What is accepted is inert there.
 func TestDeriveInert(t *testing.T) {
@@ -137,7 +137,7 @@ func TestDeriveInert(t *testing.T) {
 		if !wrong.None() {
 			return
 		}
-		flags := strings.TrimPrefix(sysdbCommand(version, values), "coordinator coordinator ")
+		_, flags, _ := strings.Cut(sysdbCommand(version, values), "coordinator coordinator ")
 		inert := quoted.ReplaceAllString(flags, "")
 		if at := strings.IndexFunc(inert, func(r rune) bool {
 			return !strings.ContainsRune("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._~:/= ", r)
@@ -168,15 +168,18 @@ func TestShellKeepsValues(t *testing.T) {
 	kubelet := strings.NewReplacer("coordinator coordinator", "printf '%s\n'", "$(POSTGRES_USERNAME)", secret, "$(POSTGRES_PASSWORD)", secret)
 	skip.Below(t, level.Quick)
 	shell := exec.CommandContext(t.Context(), "/bin/sh", "-c", kubelet.Replace(sysdbCommand(version, values)))
-	shell.Dir, shell.Env = folder, []string{"POSTGRES_USERNAME=" + secret, "POSTGRES_PASSWORD=" + secret}
+	shell.Dir, shell.Env = folder, []string{"POSTGRES_USERNAME=" + secret, "POSTGRES_PASSWORD=" + secret, "PGPASSFILE=pgpass"}
 	output, err := shell.Output()
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"--s3-endpoint=http://[fd00::5]", "--username=" + secret, "--password=" + secret} {
+	for _, want := range []string{"--s3-endpoint=http://[fd00::5]", "--username=" + secret, "--password=''"} {
 		if !slices.Contains(strings.Split(string(output), "\n"), want) {
 			t.Errorf("the sysdb gets %s, got:\n%s", want, output)
 		}
+	}
+	if got, err := os.ReadFile(filepath.Join(folder, "pgpass")); string(got) != "*:*:*:*:"+secret+"\n" {
+		t.Errorf("want the password in its file, got %q and %v", got, err)
 	}
 }
 

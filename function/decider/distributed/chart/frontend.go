@@ -27,7 +27,10 @@ const (
 	stopDelay = "10"
 )
 
-// A Proxy is the agent that checks the tokens in each Pod of the frontend.
+// keyBacklog of the frontend's ConfigMap has Values.Backlog. It is no part of the checksum, because the proxy reads it for each write.
+const keyBacklog = "backlog"
+
+// A Proxy is the agent in each Pod of the frontend.
 type Proxy struct {
 	Access   v1alpha1.Access
 	Agent    settings.Agent
@@ -63,6 +66,8 @@ func (p Proxy) addTo(pod *applycorev1.PodSpecApplyConfiguration, name string) {
 		WithSecurityContext(security).
 		WithResources(workload.Resources(p.Agent.ProxyResources.Requests, p.Agent.ProxyResources.Limits)).
 		WithReadinessProbe(workload.Probe(1, 30).WithHTTPGet(ready))
+	config := frontend.VolumeMounts[0]
+	proxy.WithVolumeMounts(&config).WithEnv(applycorev1.EnvVar().WithName(arguments.VariableBacklogFile).WithValue(*config.MountPath + keyBacklog))
 	folders := access.Mount(pod, proxy, name, p.Access)
 	proxy.WithArgs(arguments.Write(&arguments.Proxy{
 		Server: "http://127.0.0.1:" + strconv.Itoa(privatePort),
@@ -80,7 +85,7 @@ func (p Proxy) addTo(pod *applycorev1.PodSpecApplyConfiguration, name string) {
 	pod.WithContainers(proxy)
 }
 
-// secrets returns the part of spec.access that changes the Pods. Nil: there is no proxy.
+// secrets returns the part of spec.access that changes the Pods. Nil: there are neither tokens nor TLS.
 func (p *Proxy) secrets() *v1alpha1.Access {
 	if p == nil {
 		return nil

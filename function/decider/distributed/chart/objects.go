@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 
@@ -149,12 +150,16 @@ func (v Version) Objects(values Values) []Object {
 		component, _ := v.Component(object.Component)
 		config := replacer.Replace(v.config(component, values))
 		if config != "" {
+			files := map[string]string{"config.yaml": config}
+			if component.Name == Frontend && values.Production != nil {
+				files[keyBacklog] = strconv.Itoa(values.Backlog())
+			}
 			objects = append(objects, Object{
 				Role: RoleOf(KindConfigMap, component.ConfigName()), Tier: object.Tier,
 				APIVersion: "v1", Kind: KindConfigMap, Name: component.ConfigName(), Component: component.Name,
 				Manifest: applycorev1.ConfigMap(component.ConfigName(), values.Namespace).
 					WithLabels(map[string]string{v1alpha1.LabelChroma: values.Name}).
-					WithData(map[string]string{"config.yaml": config}),
+					WithData(files),
 			})
 		}
 		objects = append(objects, v.workload(template, text, config, values))

@@ -76,6 +76,7 @@ func recorded(t *testing.T, folder string) (want, got comparison.Objects) {
 	chroma := readChroma(t, filepath.Join(folder, "xr.yaml"))
 	commit := chroma.Spec.Distributed.Version[:chart.CommitLength]
 	version := known()[slices.IndexFunc(known(), func(version chart.Version) bool { return version.Commit == commit })]
+	chroma.Spec.Distributed.Profile = v1alpha1.ProfileChart
 	values := derive(t, version, chroma)
 	// With the credentials known, the checksums are among what is stripped.
 	values.Checksums = chart.Checksums{Postgres: "1", S3: "2"}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
 )
 
 // URL of the database, without credentials.
@@ -49,4 +50,23 @@ func postgresCAOf(pod corev1.PodSpec) string {
 		}
 	}
 	return ""
+}
+
+// hidePassword takes the password of Postgres out of the arguments, which each process on the Node can read. The sysdb also logs them.
+func hidePassword(container *applycorev1.ContainerApplyConfiguration) {
+	const inURL, inFlag, file = ":$(POSTGRES_PASSWORD)@", `--password="$POSTGRES_PASSWORD"`, "/dev/shm/pgpass"
+	set := func(name, value string) { container.WithEnv(applycorev1.EnvVar().WithName(name).WithValue(value)) }
+	for i, argument := range container.Args {
+		if strings.Contains(argument, inURL) {
+			container.Args[i] = strings.Replace(argument, inURL, "@", 1)
+			set("PGPASSWORD", "$(POSTGRES_PASSWORD)")
+		}
+	}
+	// The sysdb pastes its flag into a connection string, which overrides PGPASSWORD. If the password there is empty, its driver reads the file.
+	for i, script := range container.Command {
+		if strings.Contains(script, inFlag) {
+			container.Command[i] = `echo "*:*:*:*:$POSTGRES_PASSWORD" >"$PGPASSFILE" && ` + strings.Replace(script, inFlag, `--password="''"`, 1)
+			set("PGPASSFILE", file)
+		}
+	}
 }

@@ -17,8 +17,7 @@ import (
 // ComponentsPolicy is the NetworkPolicy that closes the ports of all components but the frontend.
 const ComponentsPolicy = "chroma-components"
 
-// protections returns the objects that the chart lacks. Only new fields of the spec lead to them, because an older
-// ClusterRole lacks their kinds.
+// protections returns the objects that the chart lacks.
 func (v Version) protections(values Values) (objects []Object) {
 	labels := map[string]string{v1alpha1.LabelChroma: values.Name}
 	add := func(apiVersion, kind, name string, manifest any) {

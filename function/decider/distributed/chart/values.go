@@ -34,9 +34,11 @@ type Values struct {
 	Checksums Checksums
 	// DatabaseIdentity is what Postgres reports. Empty: not known.
 	DatabaseIdentity string
-	// Production is nil without a profile.
+	// Profile is the one that the spec names. It can be empty.
+	Profile v1alpha1.Profile
+	// Production is nil with the profile Chart.
 	Production *profile.Production
-	// Proxy is nil without tokens and TLS.
+	// Proxy is nil without an agent, and with the profile Chart unless the spec has tokens, TLS or a gateway.
 	Proxy *Proxy
 	// HasFrontDoor says that a gateway or a NetworkPolicy must find the frontends.
 	HasFrontDoor bool
@@ -145,7 +147,16 @@ func (v Values) replacer() *strings.Replacer {
 }
 
 // isProtected says whether other Pods must be kept from the components and their routing.
-func (v Values) isProtected() bool { return v.Production != nil || v.Proxy != nil }
+func (v Values) isProtected() bool { return v.Production != nil || v.Proxy.secrets() != nil }
+
+// Backlog returns how many bytes of large records a writer lets wait for the compactor in one collection. Zero: there is no limit.
+func (v Values) Backlog() int {
+	if v.Production == nil {
+		return 0
+	}
+	memory := func(component string) int64 { return new(v.Components[component].memory()).Value() }
+	return int(profile.Backlog(memory(CompactionService), memory(QueryService), memory(LogService)))
+}
 
 // productionOf returns the profile with the disk of a component.
 func (v Values) productionOf(component string) profile.Production {

@@ -57,6 +57,7 @@ func (v Version) workload(from template, text json.RawMessage, config string, va
 	template.Spec.NodeSelector, template.Spec.Tolerations, template.Spec.Affinity = placed.NodeSelector, placed.Tolerations, placed.Affinity
 	if values.Production != nil {
 		values.productionOf(object.Component).Apply(template.Spec, wanted.memory())
+		hidePassword(container)
 		template.WithAnnotations(profile.Annotations())
 		if object.Kind == Deployment {
 			profile.LeaveLostNodes(template.Spec, cmp.Or(specified, &v1alpha1.Component{}).Tolerations)
@@ -143,6 +144,11 @@ func (v Version) userHash(values Values, specified *v1alpha1.Component) string {
 		copied.Replicas = nil // Scaling replaces no Pod.
 		specified = &copied
 	}
+	// A spec without a profile has the same hash as when it got the objects of the chart, so it keeps those Pods until its next restart.
+	production, isChart := values.Production, values.Profile == v1alpha1.ProfileChart
+	if values.Profile == "" && production != nil && production.Collector == "" && production.MaxRequests == 0 {
+		production = nil
+	}
 	return protocol.Fingerprint(struct {
 		Commit, Namespace, Registry string
 		Postgres                    Postgres            `json:",omitzero"`
@@ -153,13 +159,17 @@ func (v Version) userHash(values Values, specified *v1alpha1.Component) string {
 		AllowReset                  bool                `json:",omitempty"`
 		Production                  *profile.Production `json:",omitempty"`
 		Access                      *v1alpha1.Access    `json:",omitempty"`
-		// With a profile or a proxy, a gateway or a NetworkPolicy changes no Pod.
+		// With the profile Production, tokens or TLS, a gateway or a NetworkPolicy changes no Pod.
 		OnlyGateway bool     `json:",omitempty"`
 		Restart     string   `json:",omitempty"`
 		Identity    Identity `json:",omitzero"`
+		Chart       bool     `json:",omitempty"`
+		// With the profile Chart, a gateway brings the proxy.
+		ChartWithProxy bool `json:",omitempty"`
 	}{
 		v.Commit, values.Namespace, values.Registry, values.Postgres, values.Checksums.Postgres, values.S3, values.Checksums.S3,
-		specified, values.AllowReset, values.Production, values.Proxy.secrets(),
-		values.HasFrontDoor && !values.isProtected(), values.Restart, values.Identity,
+		specified, values.AllowReset, production, values.Proxy.secrets(),
+		values.HasFrontDoor && production == nil && values.Proxy.secrets() == nil, values.Restart, values.Identity,
+		isChart, isChart && values.Proxy != nil,
 	})
 }

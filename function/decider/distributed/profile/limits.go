@@ -25,6 +25,6 @@ func editGarbageCollector(section tree) {
 }
 
 // Backlog returns how many bytes of large records each writer lets wait in a collection, for these limits of memory.
-// A compactor needs about 32 bytes for each character of a document, so two gateways leave it a third for its caches.
+// A compactor needs about 32 bytes for each character of a document, so two frontends leave it a third for its caches.
 // The others have several copies for each read.
 func Backlog(compactor, query, log int64) int64 { return min(compactor/96, query/16, log/16) }

@@ -1,5 +1,6 @@
 // Package growth lets the volume and the memory of a single node follow its data, up to the ceilings in the spec.
 //
+// The next size is the largest that the ceiling and the platform allow, and a size that cannot be had is taken back.
 // The spec never changes. The status remembers the present sizes, and the decider uses them in place of smaller ones.
 // All sizes are in bytes, and 0 stands for none.
 package growth
@@ -45,7 +46,7 @@ func (in Input) NeedsRestart() bool {
 func (in Input) GrowsForIndexes() bool {
 	m, s := in.Memory, in.Storage
 	if m.Needs.IndexLacksRoom {
-		return s.Ceiling > 0 && !s.isShared() && (s.Grows() || s.HasOutgrown(m.Needs))
+		return s.Ceiling > 0 && !s.IsShared() && (s.Grows() || s.HasOutgrown(m.Needs))
 	}
 	return m.Spec > 0 && m.Ceiling > m.PodLimit && (m.IndexNotBuilt || m.Needs.Memory > m.PodLimit)
 }
@@ -56,10 +57,12 @@ func (in Input) mayCleanUp() bool {
 
 // An Outcome is what the decider has found out about the wishes of an Input.
 type Outcome struct {
-	// Storage says why the PVC does not get the desired size, and Memory why the Pod with the wanted limit cannot start.
-	Storage, Memory string
-	// MemoryChecked says that Crossplane has answered the questions about that Pod.
-	MemoryChecked bool
+	// Storage says why the PVC does not get the desired size.
+	Storage string
+	// Limit is the next memory limit that the platform allows. 0: the limit stays.
+	Limit int64
+	// Memory says why no Pod with a larger limit could start.
+	Memory string
 	// Fixed says that the StorageClass cannot expand the PVC.
 	Fixed bool
 	// Restarts says that this reconciliation deletes the Pod for NeedsRestart.
@@ -69,7 +72,8 @@ type Outcome struct {
 // Decide returns the condition CapacityAvailable, from the first shortage on, and what to remember.
 func Decide(of feature.Input, in Input, outcome Outcome) (feature.Result, Remembered) {
 	next, ofMemory := in.decideMemory(outcome)
-	next.Sizes.Storage = in.Storage.present()
+	next.Sizes.Storage, next.Sizes.RefusedStorage = in.Storage.remembered()
+	next.Sizes.StorageWait = in.Storage.wait()
 	var ofCleanup finding.Finding
 	switch {
 	case outcome.Restarts && !in.Memory.Needs.RestartBuildsIndex:
@@ -78,7 +82,7 @@ func Decide(of feature.Input, in Input, outcome Outcome) (feature.Result, Rememb
 	case !in.mayCleanUp():
 		next.Cleanup = in.Cleanup
 	}
-	found := worst(ofCleanup, in.Storage.finding(outcome, of.Previous, in.Now), ofMemory)
+	found := worst(ofCleanup, in.Storage.finding(outcome), ofMemory)
 	if found.Level() == finding.Good && !of.Previous.Exists() {
 		return feature.Result{}, next
 	}
@@ -119,11 +123,14 @@ func Bytes(of *resource.Quantity) int64 {
 // Quantity of some bytes, with a unit like Gi if they allow one.
 func Quantity(bytes int64) *resource.Quantity { return resource.NewQuantity(bytes, resource.BinarySI) }
 
-// rounded up to a size that a user would write. Cloud disks have whole Gi.
-func rounded(bytes int64) int64 {
-	step := int64(50 << 20)
+// stepAt is the distance between the sizes that a user would write. Cloud disks have whole Gi.
+func stepAt(bytes int64) int64 {
 	if bytes > 1<<30 {
-		step = 1 << 30
+		return 1 << 30
 	}
-	return (bytes + step - 1) / step * step
+	return 50 << 20
 }
+
+func rounded(bytes int64) int64 { return (bytes + stepAt(bytes) - 1) / stepAt(bytes) * stepAt(bytes) }
+
+func roundedDown(bytes int64) int64 { return bytes / stepAt(bytes) * stepAt(bytes) }

@@ -2,6 +2,8 @@ package growth
 
 import (
 	"maps"
+	"sort"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -16,6 +18,16 @@ const (
 	recentKill = time.Hour
 	// refusalPause is the time until a limit is tried again whose Pod did not start. Each try interrupts the server.
 	refusalPause = 6 * time.Hour
+	// shortPause replaces that time for a server that is interrupted anyway, and if the Pod may have lacked only CPU.
+	shortPause = 10 * time.Minute
+
+	// schedulingOfTry is how long a larger Pod may be without a Node. With the way back, it fits into the gateway's hold.
+	schedulingOfTry = 15 * time.Second
+	// schedulingWithHope is that time if other Pods are making room, or if the server has already run with this limit.
+	// It lets an autoscaler add a Node.
+	schedulingWithHope = 5 * time.Minute
+
+	mebibyte = 1 << 20
 )
 
 // A Start says how far the Pod with the present limit has come.
@@ -26,9 +38,19 @@ const (
 	Awaited Start = iota
 	// Scheduled means that it has a Node.
 	Scheduled
-	// Failed means that no Node has room for it, or that the API server has refused it.
+	// Failed means that no Node has the memory for it, or that the API server has refused it.
 	Failed
 )
+
+// HasNoRoom says whether a Pod without a Node should give up its limit. A smaller Pod would not help if anything else is missing.
+func (m Memory) HasNoRoom(pod *corev1.Pod, scheduled corev1.PodCondition, now time.Time) bool {
+	patience := schedulingWithHope
+	if m.IsTry() && pod.Status.NominatedNodeName == "" {
+		patience = schedulingOfTry
+	}
+	return scheduled.Status == corev1.ConditionFalse && strings.Contains(scheduled.Message, "Insufficient memory") &&
+		now.Sub(pod.CreationTimestamp.Time) > patience
+}
 
 // Memory has the facts about the memory of the server.
 type Memory struct {
@@ -67,14 +89,29 @@ func WithLimit(of *chroma.Resources, limit int64) *chroma.Resources {
 	out := &chroma.Resources{Requests: maps.Clone(of.Requests), Limits: maps.Clone(of.Limits)}
 	out.Limits[corev1.ResourceMemory] = *Quantity(limit)
 	if request := of.Requests.Memory().Value(); request > 0 {
-		const mebibyte = 1 << 20
 		share := float64(request) / float64(of.Limits.Memory().Value())
 		out.Requests[corev1.ResourceMemory] = *Quantity(max(request, int64(share*float64(limit))/mebibyte*mebibyte))
 	}
 	return out
 }
 
-func (m Memory) limit() int64 { return Limit(m.Spec, m.Ceiling, m.Remembered) }
+// Limit is the present one.
+func (m Memory) Limit() int64 { return Limit(m.Spec, m.Ceiling, m.Remembered) }
+
+// IsTry says whether no Pod with the present limit has had a Node yet.
+func (m Memory) IsTry() bool { return m.Remembered.PreviousMemory != nil }
+
+// Largest returns the largest limit between two others that is allowed, in whole MiB above the least. 0: none is.
+func Largest(least, most int64, isAllowed func(limit int64) bool) int64 {
+	switch {
+	case isAllowed(most):
+		return most
+	case !isAllowed(least):
+		return 0
+	}
+	steps := sort.Search(int((most-least)/mebibyte), func(i int) bool { return !isAllowed(least + int64(i+1)*mebibyte) })
+	return least + int64(steps)*mebibyte
+}
 
 // recentKill returns the kill unless it is old, or a Pod has a larger limit.
 func (in Input) recentKill() *chroma.Kill {
@@ -88,7 +125,7 @@ func (in Input) recentKill() *chroma.Kill {
 // Enough is a limit that would end a shortage.
 func (m Memory) Enough() int64 {
 	const withoutLimit = 1 << 30
-	present := max(m.limit(), m.PodLimit)
+	present := max(m.Limit(), m.PodLimit)
 	if present == 0 {
 		return max(withoutLimit, rounded(2*m.Needs.Memory))
 	}
@@ -105,39 +142,66 @@ func (in Input) lacksMemory() bool {
 // refusal of a larger limit that still counts. It can be nil.
 func (in Input) refusal() *chroma.RefusedLimit {
 	refused := in.Memory.Remembered.RefusedMemory
-	if refused == nil || in.Now.Sub(refused.Time.Time) > refusalPause {
+	if refused == nil {
 		return nil
 	}
-	if limit := refused.Limit.Value(); limit <= in.Memory.limit() || limit > in.Memory.Ceiling { // The user has reacted.
+	pause := refusalPause
+	// The scheduler sums up all Nodes, so another Node can be the one that lacks the memory.
+	if in.isKilledSince(refused) || strings.Contains(refused.Message, "Insufficient cpu") {
+		pause = shortPause
+	}
+	if in.Now.Sub(refused.Time.Time) > pause {
+		return nil
+	}
+	if limit := refused.Limit.Value(); limit <= in.Memory.Limit() || limit > in.Memory.Ceiling { // The user has reacted.
 		return nil
 	}
 	return refused
 }
 
-// WantedLimit returns a larger limit for which the decider must check whether its Pod could start.
-func (in Input) WantedLimit() int64 {
-	m := in.Memory
-	if !in.lacksMemory() || m.limit() == 0 || m.Ceiling <= m.limit() || in.refusal() != nil {
-		return 0
+func (in Input) isKilledSince(refused *chroma.RefusedLimit) bool {
+	kill := in.recentKill()
+	return kill != nil && kill.Time.After(refused.Time.Time)
+}
+
+// Wanted returns the range of larger limits in which the decider must look for one whose Pod could start. Both are 0 without a need.
+// If the platform allows less than a tenth more, that is not worth a restart.
+func (in Input) Wanted() (least, most int64) {
+	m, refused := in.Memory, in.refusal()
+	if !in.lacksMemory() || m.Limit() == 0 || m.Ceiling <= m.Limit() {
+		return 0, 0
 	}
-	return min(m.Enough(), m.Ceiling)
+	least, most = m.Limit()+m.Limit()/10/mebibyte*mebibyte, min(m.Enough(), m.Ceiling)
+	if refused == nil {
+		return min(least, most), most
+	}
+	// Only a try shows how much room a Node has. A server that is killed anyway tries half of the refused step.
+	if most = (m.Limit() + refused.Limit.Value()) / 2 / mebibyte * mebibyte; !in.isKilledSince(refused) || most < least {
+		return 0, 0
+	}
+	return least, most
 }
 
 func (in Input) decideMemory(outcome Outcome) (Remembered, finding.Finding) {
-	m, limit, wanted := in.Memory, in.Memory.limit(), in.WantedLimit()
+	m, limit := in.Memory, in.Memory.Limit()
+	_, wanted := in.Wanted()
 	next := Remembered{Kill: in.recentKill(), Sizes: chroma.Sizes{RefusedMemory: in.refusal()}}
 	previous := m.Remembered.PreviousMemory
 	switch {
-	case wanted > 0 && outcome.MemoryChecked && outcome.Memory == "":
-		limit, next.Sizes.PreviousMemory = wanted, Quantity(limit)
-	case previous == nil, m.Start == Scheduled, limit <= m.Spec:
-	case m.Start == Failed:
+	case outcome.Limit > limit:
+		limit, next.Sizes.PreviousMemory, next.Sizes.RefusedMemory = outcome.Limit, Quantity(limit), nil
+	case outcome.Limit > 0:
+		limit = outcome.Limit
+	case m.Start == Scheduled, limit <= m.Spec:
+	case m.Start != Failed:
+		next.Sizes.PreviousMemory = previous
+	case !m.IsTry(): // Nothing says which smaller limit would start. If this one is too small, it grows again.
+		limit = m.Spec
+	default:
 		next.Sizes.RefusedMemory = &chroma.RefusedLimit{
 			Time: metav1.NewTime(in.Now.Truncate(time.Second)), Limit: *Quantity(limit), Message: m.Failure,
 		}
 		limit = max(m.Spec, previous.Value())
-	default:
-		next.Sizes.PreviousMemory = previous
 	}
 	// A remembered limit of the spec would keep the user from lowering it.
 	if limit > m.Spec {
@@ -148,7 +212,7 @@ func (in Input) decideMemory(outcome Outcome) (Remembered, finding.Finding) {
 	}}
 	found.Facts.Set(finding.HasCeiling, m.Ceiling > 0)
 	switch refused := next.Sizes.RefusedMemory; {
-	case next.Sizes.PreviousMemory != nil, wanted > 0 && !outcome.MemoryChecked:
+	case next.Sizes.PreviousMemory != nil, wanted > 0 && outcome.Memory == "":
 		found.Reason = finding.MemoryGrowing
 	case refused != nil:
 		found.Reason, found.Detail = finding.MemoryCannotGrow, refused.Message

@@ -44,11 +44,15 @@ func WithAgent(
 				applycorev1.VolumeMount().WithName(workload.VolumeTmp).WithMountPath("/tmp"),
 			)
 	}
-	limit := applycorev1.ResourceFieldSelector().WithContainerName(Container).WithResource("limits.memory")
+	// For a container without such a limit, Kubernetes gives what the Node can allocate.
+	limitOf := func(container string, of corev1.ResourceName) *applycorev1.EnvVarSourceApplyConfiguration {
+		return applycorev1.EnvVarSource().WithResourceFieldRef(
+			applycorev1.ResourceFieldSelector().WithContainerName(container).WithResource("limits." + string(of)).WithDivisor(resource.MustParse("1")))
+	}
 	environment := []*applycorev1.EnvVarApplyConfiguration{
 		applycorev1.EnvVar().WithName(arguments.VariableVolume).WithValue(*pod.Namespace + "/" + *pod.Name),
-		applycorev1.EnvVar().WithName(arguments.VariableMemoryLimit).
-			WithValueFrom(applycorev1.EnvVarSource().WithResourceFieldRef(limit.WithDivisor(resource.MustParse("1")))),
+		applycorev1.EnvVar().WithName(arguments.VariableMemoryLimit).WithValueFrom(limitOf(Container, corev1.ResourceMemory)),
+		applycorev1.EnvVar().WithName(arguments.VariableNodeStorage).WithValueFrom(limitOf(Watch, corev1.ResourceEphemeralStorage)),
 	}
 	prepare := container(Prepare, &args).WithEnv(environment...)
 	prepare.Resources = server.Resources // It ends before the server starts, so the Pod needs no more than without it.

@@ -11,6 +11,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/decider/singlenode/growth"
 	"github.com/function-chroma/function-chroma/function/shared/protocol"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
@@ -26,8 +27,8 @@ type SizePlan struct {
 	NeedsClass string
 }
 
-// PlanSize of the PVC. It can grow when it has a volume and its class allows it. The API server would refuse any other
-// change, and with it the rest of the manifest.
+// PlanSize of the PVC. It can grow when it has a volume and its class allows it, and its request can go back to any size above its
+// capacity. The API server would refuse any other change, and with it the rest of the manifest.
 func (v Volume) PlanSize(found *storagev1.StorageClass, answered bool, retry chroma.Retry, now time.Time) SizePlan {
 	if v.in.Observed == nil {
 		return SizePlan{}
@@ -40,13 +41,16 @@ func (v Volume) PlanSize(found *storagev1.StorageClass, answered bool, retry chr
 		plan.Held = finding.New(why, facts)
 		return plan
 	}
-	compared := desired.Cmp(have)
+	compared, capacity := desired.Cmp(have), v.in.Observed.Status.Capacity.Storage()
 	switch {
 	case compared == 0, v.State != Usable, compared < 0 && v.in.Writers.sizedByOthers:
 		return plan
 	case v.in.Observed.Status.Phase != corev1.ClaimBound:
 		return hold(finding.StorageFixed)
-	case compared < 0:
+	case compared < 0 && (capacity.IsZero() || desired.Cmp(*capacity) <= 0):
+		if capacity.Sign() > 0 && capacity.Cmp(have) < 0 { // The advice must not keep a size that the volume never got.
+			have = *growth.Quantity(min(have.Value(), growth.Above(capacity.Value())))
+		}
 		return hold(finding.StorageNotShrunk)
 	}
 	class := ptr.Deref(v.in.Observed.Spec.StorageClassName, "")

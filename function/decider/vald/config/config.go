@@ -1,6 +1,8 @@
 // Package config reads the configuration document of the Vald Operator.
 package config
 
+import valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
+
 // A Config of the build: the section operator of the document.
 type Config struct {
 	VRS              VRS              `json:"vrs"`
@@ -8,6 +10,8 @@ type Config struct {
 	PersistentVolume PersistentVolume `json:"persistent_volume"`
 	Networking       Networking       `json:"networking"`
 
+	// Defaults is the set whose values the document has replaced.
+	Defaults valdv1.DefaultSet `json:"-"`
 	// WithoutMeaning are the keys of the document that the function ignores, sorted.
 	WithoutMeaning []string `json:"-"`
 }
@@ -92,8 +96,18 @@ type Networking struct {
 	DiscovererDaemonSetMaxUnavailable string `json:"discoverer_daemonset_max_unavailable"`
 }
 
-// New has the documented defaults, and those that are built into the Vald Operator.
-func New() Config {
+// New returns the configuration without a document.
+func New(set valdv1.DefaultSet) Config {
+	config := ofOperator()
+	if config.Defaults = set; set == valdv1.DefaultsSafe {
+		// Without a class, Kubernetes gives a PVC the default one.
+		config.PersistentVolume.DefaultStorageClass, config.Networking.GatewayServiceType = "", "ClusterIP"
+	}
+	return config
+}
+
+// ofOperator has the documented defaults of the Vald Operator, and those that are built into it.
+func ofOperator() Config {
 	return Config{
 		VRS: VRS{
 			DefaultPath: "/opt/valdoperatorrelease/config/vrs.yaml",

@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"sigs.k8s.io/yaml"
 
+	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/internal/settings"
 )
 
@@ -80,6 +81,7 @@ operator:
 					GatewayIngressAnnotations: map[string]string{"a/b": "c"}, GatewayServiceType: "ClusterIP",
 					DiscovererDaemonSetMaxSurge: "1%", DiscovererDaemonSetMaxUnavailable: "2%",
 				},
+				Defaults: valdv1.DefaultsOperator,
 				WithoutMeaning: []string{
 					"logging", "observability", "operator.controller", "operator.name", "operator.namespace", "server_config", "time_zone", "version",
 				},
@@ -88,9 +90,9 @@ operator:
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			want := New()
+			want := New(valdv1.DefaultsOperator)
 			tc.want(&want)
-			got, err := Parse(read(t, tc.document), settings.ValdEnvironment{})
+			got, err := Parse(valdv1.DefaultsOperator, read(t, tc.document), settings.ValdEnvironment{})
 			if err != nil {
 				t.Fatalf("\n%s\nParse(...): %v", tc.reason, err)
 			}
@@ -150,7 +152,7 @@ func TestUnknownOperatorSettingIsRefused(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			_, err := Parse(read(t, tc.document), settings.ValdEnvironment{})
+			_, err := Parse(valdv1.DefaultsOperator, read(t, tc.document), settings.ValdEnvironment{})
 			if err == nil || !strings.Contains(err.Error(), tc.want) {
 				t.Errorf("\n%s\nParse(...): want %q, got %v", tc.reason, tc.want, err)
 			}
@@ -186,7 +188,7 @@ func TestInputOverridesEnvironment(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			got, err := Parse(read(t, tc.document), tc.environment)
+			got, err := Parse(valdv1.DefaultsOperator, read(t, tc.document), tc.environment)
 			if tc.wantErr != "" {
 				if err == nil || !strings.Contains(err.Error(), tc.wantErr) {
 					t.Errorf("\n%s\nParse(...): want %q, got %v", tc.reason, tc.wantErr, err)
@@ -270,7 +272,7 @@ func FuzzParse(f *testing.F) {
 		if err := yaml.Unmarshal(text, &document); err != nil {
 			return
 		}
-		config, err := Parse(document, settings.ValdEnvironment{})
+		config, err := Parse(valdv1.DefaultsOperator, document, settings.ValdEnvironment{})
 		if err != nil {
 			return
 		}

@@ -10,12 +10,13 @@ import (
 
 	kjson "sigs.k8s.io/json"
 
+	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/internal/settings"
 )
 
 // Parse the document over the environment over the defaults. Unknown keys, wrong types, and values that the Vald Operator
 // would replace from its environment or from a file are errors.
-func Parse(values map[string]any, environment settings.ValdEnvironment) (Config, error) {
+func Parse(set valdv1.DefaultSet, values map[string]any, environment settings.ValdEnvironment) (Config, error) {
 	values, ignored := withoutProcess(values)
 	if err := refuseReferences("operator", values["operator"]); err != nil {
 		return Config{}, err
@@ -26,7 +27,7 @@ func Parse(values map[string]any, environment settings.ValdEnvironment) (Config,
 	}
 	document := struct {
 		Operator Config `json:"operator"`
-	}{New()}
+	}{New(set)}
 	config := &document.Operator
 	if err := applyEnvironment(config, environment); err != nil {
 		return Config{}, err
@@ -74,7 +75,7 @@ func withoutProcess(values map[string]any) (settings map[string]any, ignored []s
 
 // restoreDefaults of keys that the Vald Operator takes for missing when they are empty.
 func (c *Config) restoreDefaults() {
-	defaults := New()
+	defaults := New(c.Defaults)
 	for _, text := range []struct{ value, normal *string }{
 		{&c.VRS.LogFormat, &defaults.VRS.LogFormat},
 		{&c.VRS.Logger, &defaults.VRS.Logger},

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/json"
 	"sigs.k8s.io/yaml"
 
+	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/internal/settings"
 )
 
@@ -31,7 +32,7 @@ var ShippedTemplate = sync.OnceValue(func() map[string]any {
 
 // ReadTemplate reads the file that the configuration names as the default template. Without the file it is nil.
 func ReadTemplate(values map[string]any, environment settings.ValdEnvironment, readFile func(path string) ([]byte, error)) ([]byte, error) {
-	config, err := Parse(values, environment)
+	config, err := Parse(valdv1.DefaultsOperator, values, environment)
 	if err != nil {
 		return nil, nil //nolint:nilerr // The first phase reports the error of Parse.
 	}

@@ -50,6 +50,8 @@ type Missing struct {
 	Node bool
 	// StorageClass is the name of a missing one.
 	StorageClass string
+	// DefaultClass says that the PVC of the Pod names no class, and that Kubernetes has not given it one.
+	DefaultClass bool
 }
 
 // Cause says why a Pod fails.
@@ -60,10 +62,12 @@ func Cause(pod *corev1.Pod, missing Missing) finding.Finding {
 			"pod": pod.Name, "labels": strings.ReplaceAll(labels.Set(pod.Spec.NodeSelector).String(), ",", " "),
 		}))
 	}
-	if missing.StorageClass != "" {
-		causes = append(causes, finding.New(finding.NoSuchStorageClass, finding.Facts{
-			"class": missing.StorageClass, "agents": pod.Labels[values.LabelApp],
-		}))
+	if missing.StorageClass != "" || missing.DefaultClass {
+		class := "StorageClass " + missing.StorageClass
+		if missing.DefaultClass {
+			class = "a default StorageClass"
+		}
+		causes = append(causes, finding.New(finding.NoSuchStorageClass, finding.Facts{"class": class, "agents": pod.Labels[values.LabelApp]}))
 	}
 	if len(causes) > 0 {
 		return finding.Join(causes)

@@ -15,6 +15,8 @@ type PVC struct {
 
 	// Record is nil if the PVC has none.
 	Record *valdv1.Index
+	// Edges is nil if the record lacks them.
+	Edges *values.Edges
 }
 
 // ReadPVC reads the record of a PVC.
@@ -29,15 +31,24 @@ func ReadPVC(pvc *corev1.PersistentVolumeClaim) PVC {
 		return PVC{PersistentVolumeClaim: pvc}
 	}
 	// A user can have written a short name of the distance.
-	return PVC{PersistentVolumeClaim: pvc, Record: new(values.Values{}.WithIndex(record).Index())}
+	out := PVC{PersistentVolumeClaim: pvc, Record: new(values.Values{}.WithIndex(record).Index())}
+	creation, creationErr := strconv.ParseInt(pvc.Annotations[valdv1.AnnotationCreationEdgeSize], 10, 64)
+	search, searchErr := strconv.ParseInt(pvc.Annotations[valdv1.AnnotationSearchEdgeSize], 10, 64)
+	if creationErr == nil && searchErr == nil {
+		out.Edges = &values.Edges{Creation: creation, Search: search}
+	}
+	return out
 }
 
-// Annotations returns the record for a PVC.
-func Annotations(index valdv1.Index) map[string]string {
+// Annotations returns the record for a PVC of agents with some values.
+func Annotations(of values.Values) map[string]string {
+	index, edges := of.Index(), of.Edges()
 	return map[string]string{
-		valdv1.AnnotationDimension:    strconv.FormatInt(index.Dimension, 10),
-		valdv1.AnnotationDistanceType: index.DistanceType,
-		valdv1.AnnotationObjectType:   index.ObjectType,
+		valdv1.AnnotationDimension:        strconv.FormatInt(index.Dimension, 10),
+		valdv1.AnnotationDistanceType:     index.DistanceType,
+		valdv1.AnnotationObjectType:       index.ObjectType,
+		valdv1.AnnotationCreationEdgeSize: strconv.FormatInt(edges.Creation, 10),
+		valdv1.AnnotationSearchEdgeSize:   strconv.FormatInt(edges.Search, 10),
 	}
 }
 

@@ -1,4 +1,4 @@
-// Package hold finds the changes of a ValdRelease that lose vectors, or that Kubernetes refuses.
+// Package hold finds the changes of a ValdRelease that lose vectors, that Kubernetes refuses, or that cannot reach the index.
 package hold
 
 import (
@@ -46,6 +46,8 @@ func rules() []rule {
 		{finding.FewerAgents, Change.hasVectors, Change.removedAgents},
 		{finding.FewerAgents, Change.inheritsPVCs, Change.agentsLeftOut},
 		{finding.RestartLosesVectors, Change.hasVectorsOnlyInPods, Change.podFields},
+		{finding.EdgeSizesKept, Change.hasIndex, Change.unreachedEdges},
+		{finding.DistanceIgnored, Change.beginsIgnoredDistance, Change.distance},
 	}
 }
 
@@ -61,6 +63,14 @@ func (c Change) Risks() []finding.Finding {
 		}
 	}
 	return risks
+}
+
+// RemovalRisks returns what the deletion of the Vald in From would lose. PVCs outlive it.
+func (c Change) RemovalRisks() []finding.Finding {
+	if !c.hasVectorsOnlyInPods() {
+		return nil
+	}
+	return []finding.Finding{finding.New(finding.RemovalLosesVectors, nil)}
 }
 
 // MissingReplicas says that the change promises more replicas than the existing vectors get. Nothing is lost, so it is no risk.

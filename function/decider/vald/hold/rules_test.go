@@ -104,7 +104,7 @@ func TestRisksFollowCluster(t *testing.T) {
 	pvc := func(name string, dimension int64) []PVC {
 		index := disk.Index()
 		index.Dimension = dimension
-		return []PVC{ReadPVC(&corev1.PersistentVolumeClaim{Name: name, Annotations: Annotations(index)})}
+		return []PVC{ReadPVC(&corev1.PersistentVolumeClaim{Name: name, Annotations: Annotations(values.Values{}.WithIndex(index))})}
 	}
 	const first, fifth = "vald-agent-pvc-vald-agent-0", "vald-agent-pvc-vald-agent-4"
 	for name, tc := range map[string]struct {

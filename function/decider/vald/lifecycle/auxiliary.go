@@ -17,7 +17,8 @@ import (
 	"github.com/function-chroma/function-chroma/function/shared/protocol"
 )
 
-// Auxiliary Objects do what Crossplane cannot: they read objects of another cluster, and annotate PVCs. None can delete anything.
+// Auxiliary Objects do what Crossplane cannot: they read objects of another cluster, create a role there, and annotate PVCs.
+// None can delete anything.
 
 // The roles of auxiliary Objects begin with these.
 const (
@@ -25,11 +26,13 @@ const (
 	gatewayPrefix = "gateway-"
 	recordPrefix  = "record-"
 	lookupPrefix  = "lookup-"
+	volumePrefix  = "volume-"
+	rolePrefix    = "role-"
 )
 
 // isAuxiliary says whether an observed resource is an auxiliary Object.
 func (w world) isAuxiliary(role string) bool {
-	prefixes := []string{agentsPrefix, gatewayPrefix, recordPrefix, lookupPrefix}
+	prefixes := []string{agentsPrefix, gatewayPrefix, recordPrefix, lookupPrefix, volumePrefix, rolePrefix}
 	ours := slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(role, prefix) })
 	return ours && w.Marked(role, valdv1.LabelManagedResource, protocol.ObjectKind)
 }
@@ -43,12 +46,21 @@ func (w world) auxiliaries(wishes []wish) map[string]protocol.Object {
 	}
 	for _, wish := range wishes {
 		for _, pvc := range pvcsToRecord(wish) {
-			add(fit(recordPrefix+pvc.Name, content.LabelValueMaxLength), w.recorder(pvc, wish.change.From.Index()))
+			add(fit(recordPrefix+pvc.Name, content.LabelValueMaxLength), w.recorder(pvc, wish))
+		}
+		if !w.Settings.Vald.DeliverObjects {
+			continue
 		}
 		if wish.lookup != lookupNotNeeded {
 			add(observerRole(lookupPrefix, wish.delivery), w.lookupObject(wish))
 		}
-		if !w.Settings.Vald.DeliverObjects || !wasDeployed(wish.existing.resource) {
+		if object, wanted := w.volumeObject(wish); wanted {
+			add(observerRole(volumePrefix, wish.delivery), object)
+		}
+		if wish.wantsNarrowRole && !usesNarrowRole(wish) {
+			add(observerRole(rolePrefix, wish.delivery), w.roleObject(wish))
+		}
+		if !wasDeployed(wish.existing.resource) {
 			continue
 		}
 		for _, target := range observedWorkloads(wish) {
@@ -58,13 +70,15 @@ func (w world) auxiliaries(wishes []wish) map[string]protocol.Object {
 	return out
 }
 
-// pvcsToRecord returns the PVCs of running agents that have no record. A saved index keeps its settings, so a record never changes.
+// pvcsToRecord returns the PVCs of running agents whose record is missing, or lacks the edge sizes.
+// A saved index keeps its settings, so a record never changes.
 func pvcsToRecord(of wish) (pvcs []hold.PVC) {
 	if set := of.change.StatefulSet; set == nil || set.Status.ReadyReplicas == 0 {
 		return nil // Until an agent has started, the PVCs can still have another index.
 	}
 	for _, pvc := range of.change.PVCs {
-		if of.change.Uses(pvc) && pvc.Record == nil {
+		lacksEdges := pvc.Record != nil && pvc.Edges == nil && *pvc.Record == of.change.From.Index()
+		if of.change.Uses(pvc) && (pvc.Record == nil || lacksEdges) {
 			pvcs = append(pvcs, pvc)
 		}
 	}
@@ -72,18 +86,16 @@ func pvcsToRecord(of wish) (pvcs []hold.PVC) {
 }
 
 // recorder annotates a PVC. The function deletes the Object afterwards, and the annotations stay.
-func (w world) recorder(pvc hold.PVC, index valdv1.Index) protocol.Object {
+func (w world) recorder(pvc hold.PVC, of wish) protocol.Object {
 	return protocol.Object{
-		Name:     fit(recordPrefix+pvc.Name, validation.DNS1123SubdomainMaxLength),
-		Manifest: applycorev1.PersistentVolumeClaim(pvc.Name, pvc.Namespace).WithUID(pvc.UID).WithAnnotations(hold.Annotations(index)),
-		Policies: []string{policyObserve, "Update"}, Config: w.Settings.PVCs.ProviderConfig,
+		Name: fit(recordPrefix+pvc.Name, validation.DNS1123SubdomainMaxLength),
+		Manifest: applycorev1.PersistentVolumeClaim(pvc.Name, pvc.Namespace).WithUID(pvc.UID).
+			WithAnnotations(hold.Annotations(of.change.From)).WithAnnotations(defaultsMark(of.defaults)),
+		Policies: []string{policyObserve, policyUpdate}, Config: w.Settings.PVCs.ProviderConfig,
 	}
 }
 
-const policyObserve = "Observe"
-
-// notFoundByProvider is in the message of an observing Object whose target is missing.
-const notFoundByProvider = "external resource does not exist"
+const policyObserve, policyUpdate = "Observe", "Update"
 
 // An observedWorkload is in another cluster.
 type observedWorkload struct {
@@ -111,11 +123,9 @@ func (w world) observer(of wish, target observedWorkload) protocol.Object {
 	manifest.SetGroupVersionKind(appsv1.SchemeGroupVersion.WithKind(target.Kind))
 	manifest.SetName(target.Name)
 	manifest.SetNamespace(w.vor.GetNamespace())
-	return protocol.Object{
-		Name:     fit(target.prefix+resourceName(w.vor.GetNamespace(), of.delivery), validation.DNS1123SubdomainMaxLength),
-		Manifest: manifest.Object, Policies: []string{policyObserve}, Config: providerConfigOf(of.delivery),
-		ReconcileRequest: w.minute(),
-	}
+	object := w.remoteObject(of, target.prefix, manifest.Object, policyObserve)
+	object.ReconcileRequest = w.minute()
+	return object
 }
 
 // minute is a reconcile request that changes once a minute.

@@ -52,7 +52,7 @@ func (w world) decideData(
 	agents, agentsErr := w.servingAgents()
 	target := restore.Target{Server: server, Ready: deployed, BackupsStopped: backups.Stopped(w.Now)}
 	ofRestore, restored := w.decideRestore(state, wishes, target)
-	server.Restoring, server.Restore = restored.HoldsBackups(), restored.Status
+	server.Restoring, server.Restore, server.Alarm = restored.HoldsBackups(), restored.Status, restored.Alarm
 	status := w.vor.Status
 	status.Restore, status.FirstStarts = restored.Status, agents.FirstStarts(status.FirstStarts)
 	status.Restarts = agents.Restarts(status, w.vor.GetAnnotations())

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"sync"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
@@ -14,6 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/decider/vald/config"
 	"github.com/function-chroma/function-chroma/function/decider/vald/health"
 	"github.com/function-chroma/function-chroma/function/decider/vald/hold"
+	"github.com/function-chroma/function-chroma/function/decider/vald/network"
 	"github.com/function-chroma/function-chroma/function/decider/vald/values"
 	"github.com/function-chroma/function-chroma/function/shared/protocol"
 	"github.com/function-chroma/function-chroma/internal/finding"
@@ -35,6 +37,12 @@ type wish struct {
 	manifest map[string]any
 	// newVolume is the size that the spec asks for, if the agents keep another one.
 	newVolume string
+	defaults  valdv1.DefaultSet
+	// wantsNarrowRole says that no user has chosen the role of the discoverer.
+	wantsNarrowRole bool
+	network         network.Decision
+	// policy is the resource that closes the Vald. It can be nil.
+	policy *unstructured.Unstructured
 
 	lookup   lookupState
 	existing installation
@@ -67,12 +75,12 @@ func (w world) build() ([]wish, outcome) {
 	if w.configError != nil {
 		return nil, failed(w.configError.Error(), ttlSettled)
 	}
-	template, err := w.template()
+	template, answered, err := w.template()
 	if err != nil {
 		return nil, failed(err.Error(), ttlRequired)
 	}
 	nodes := w.Required[askNodes]
-	if template == nil || w.config.NodePool.RequireMatch && !nodes.Answered {
+	if !answered || w.config.NodePool.RequireMatch && !nodes.Answered {
 		return nil, outcome{state: finding.Progressing, ttl: ttlComposed}
 	}
 	key := w.config.NodePool.Key(valdv1.LabelType)
@@ -81,7 +89,8 @@ func (w world) build() ([]wish, outcome) {
 		capability.General = capability.General || node.GetLabels()[key] == valdv1.PoolGeneral
 		capability.Agent = capability.Agent || node.GetLabels()[key] == valdv1.PoolAgent
 	}
-	releases, err := vald.Build(w.vor, w.config, template, capability)
+	// The defaults change neither the clusters nor the names of their objects, so one build shows where to look for each Vald.
+	releases, err := w.releases(valdv1.DefaultsOperator, template, capability)
 	if err != nil {
 		return nil, failed(buildFailed+err.Error(), ttlSettled)
 	}
@@ -90,8 +99,18 @@ func (w world) build() ([]wish, outcome) {
 			emptyBuild, w.config.NodePool.Key(valdv1.LabelNamespace), w.vor.GetNamespace(), key, valdv1.PoolGeneral), ttlRequired)
 	}
 	wishes := make([]wish, 0, len(releases))
-	for _, release := range releases {
-		wish, err := w.wish(release)
+	safe := sync.OnceValues(func() ([]vald.Release, error) { return w.releases(valdv1.DefaultsSafe, template, capability) })
+	for i, release := range releases {
+		wish, err := w.find(release)
+		if err == nil && wish.defaults == valdv1.DefaultsSafe {
+			var all []vald.Release
+			if all, err = safe(); err == nil {
+				wish.release = all[i]
+			}
+		}
+		if err == nil {
+			wish, err = w.compare(wish)
+		}
 		if err != nil {
 			return nil, failed(err.Error(), ttlSettled)
 		}
@@ -100,19 +119,37 @@ func (w world) build() ([]wish, outcome) {
 	return wishes, outcome{}
 }
 
-// wish compares a built ValdRelease with what exists. If the change is held, the wish is the existing ValdRelease.
-func (w world) wish(release vald.Release) (wish, error) {
-	delivery := w.delivery(release.Role, release.Type, release.Cluster)
-	out := wish{release: release, delivery: delivery, role: w.role(delivery)}
-	var err error
-	out.existing, err = w.installation(out)
+// releases builds the ValdReleases of all clusters with one set of defaults.
+func (w world) releases(set valdv1.DefaultSet, template map[string]any, capability vald.Capability) ([]vald.Release, error) {
+	with, err := config.Parse(set, w.Settings.Vald.Config, w.Settings.Vald.Environment)
 	if err != nil {
+		return nil, err
+	}
+	object, template := vald.Choices{Object: w.vor, Spec: values.Of(w.XR.Object), Template: template}.WithDefaults(set)
+	return vald.Build(object, with, template, capability)
+}
+
+// find returns a wish with what exists in its cluster, and with the defaults that follow from that.
+func (w world) find(release vald.Release) (out wish, err error) {
+	delivery := w.delivery(release.Role, release.Type, release.Cluster)
+	out = wish{release: release, delivery: delivery, role: w.role(delivery)}
+	if out.existing, err = w.installation(out); err != nil {
 		return wish{}, err
 	}
 	var found *unstructured.Unstructured
-	out.lookup, found = w.lookup(out)
-	if found != nil {
+	if out.lookup, found = w.lookup(out); found != nil {
 		out.existing.resource = found
+	}
+	out.defaults = w.tracesOf(out).defaults()
+	return out, nil
+}
+
+// compare a built ValdRelease with what exists. If the change is held, the wish is the existing ValdRelease.
+func (w world) compare(out wish) (_ wish, err error) {
+	release, delivery, namespace := out.release, out.delivery, w.vor.GetNamespace()
+	out.wantsNarrowRole = values.Of(release.Manifest).HasUsualRole(namespace)
+	if out.wantsNarrowRole && w.hasDiscovererRole(out) {
+		release.Manifest["spec"] = map[string]any(values.Of(release.Manifest).WithNarrowRole(namespace))
 	}
 	// Kubernetes refuses another size in the template of an existing StatefulSet, and Helm refuses the whole upgrade then.
 	if size, wanted := out.existing.volumeSize(), release.Size().Volume; size != "" && wanted != "" && !hold.SameQuantity(size, wanted) {
@@ -127,6 +164,9 @@ func (w world) wish(release vald.Release) (wish, error) {
 	object := &unstructured.Unstructured{Object: release.Manifest}
 	generation := labels.Set{w.config.VRS.ManagedGenerationLabel: strconv.FormatInt(w.managedGeneration(), 10)}
 	object.SetLabels(labels.Merge(object.GetLabels(), generation))
+	if mark := defaultsMark(out.defaults); mark != nil {
+		object.SetAnnotations(labels.Merge(object.GetAnnotations(), mark))
+	}
 
 	out.change = changeOf(out.existing, values.Of(release.Manifest), w.lastStatus(delivery).Index)
 	out.change.OldAgents = w.agentsToReplace()
@@ -136,26 +176,29 @@ func (w world) wish(release vald.Release) (wish, error) {
 	}
 	out.health = w.health(out)
 	if out.lookup != lookupPending && (!out.held.exists() || out.existing.resource != nil) {
-		out.manifest, err = w.manifest(out)
+		if out.manifest, err = w.manifest(out); err != nil {
+			return wish{}, err
+		}
 	}
+	out.network, err = w.network(out)
+	out.policy = w.policy(out)
 	return out, err
 }
 
-// template that everything is laid over: from the Input, a ConfigMap, a file, or the Vald Operator. It is nil while
-// Crossplane has not answered.
-func (w world) template() (map[string]any, error) {
+// template that everything is laid over: from the Input, a ConfigMap or a file. It is nil if the settings name none.
+func (w world) template() (template map[string]any, answered bool, err error) {
 	from, found := w.Settings.Vald.DefaultTemplateFrom, w.Required[askTemplate]
 	switch {
 	case w.Settings.Vald.DefaultTemplate != nil:
-		return w.Settings.Vald.DefaultTemplate, nil
+		template = w.Settings.Vald.DefaultTemplate
 	case from.Name != "" && !found.Answered:
-		return nil, nil
+		return nil, false, nil
 	case from.Name != "":
-		return templateIn(found.Object(), from)
+		template, err = templateIn(found.Object(), from)
 	case w.Settings.Vald.DefaultTemplateFile != nil:
-		return config.ParseTemplate(w.Settings.Vald.DefaultTemplateFile)
+		template, err = config.ParseTemplate(w.Settings.Vald.DefaultTemplateFile)
 	}
-	return config.ShippedTemplate(), nil
+	return template, true, err
 }
 
 func templateIn(configMap *unstructured.Unstructured, from settings.ConfigMapKey) (map[string]any, error) {

@@ -28,6 +28,8 @@ type clusters struct {
 	frozen bool
 	// observeError is what the provider reports about workloads.
 	observeError string
+	// forbidden are the kinds that the provider may not read.
+	forbidden map[string]bool
 }
 
 func newClusters() clusters {

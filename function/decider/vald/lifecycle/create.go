@@ -20,14 +20,24 @@ func (w world) creation(state protocol.State, wishes []wish) outcome {
 	for _, wish := range wishes {
 		name, observed, last := w.name(wish), w.observed[wish.role], w.last[wish.delivery.Cluster]
 		if wish.lookup == lookupPending {
-			undelivered = append(undelivered, w.lookupName(wish))
+			undelivered = append(undelivered, w.remoteName(wish, lookupPrefix))
 			continue
 		}
 		if observed == nil && last.Created && last.ProviderConfig == wish.delivery.ProviderConfig {
 			deleted = append(deleted, name)
 		}
-		if refusal, is := state.Refusal(wish.role); is && refused.None() {
-			refused = refusal.Finding(finding.WriteRefused, state.Owner).On(kind, name)
+		if refusal, is := state.Refusal(wish.role); is {
+			refused = finding.First(refused, refusal.Finding(finding.WriteRefused, state.Owner).On(kind, name))
+		}
+		if role := policyRole(wish.delivery); wish.policy != nil {
+			kind, name := wish.policy.GetKind(), wish.policy.GetName()
+			if refusal, is := state.Refusal(role); is {
+				refused = finding.First(refused, refusal.Finding(finding.WriteRefused, state.Owner).On(kind, name))
+			} else if state.Obstacle(role) == protocol.HeldByAnother {
+				taken = finding.First(taken, finding.New(finding.NameConflict, nil).On(kind, name))
+			} else if kind == protocol.ObjectKind && !exists(w.Observed[role]) {
+				undelivered = append(undelivered, name)
+			}
 		}
 		switch state.Obstacle(wish.role) {
 		case protocol.HeldByAnother:
@@ -53,7 +63,7 @@ func (w world) creation(state protocol.State, wishes []wish) outcome {
 	case !refused.None():
 		return outcome{state: finding.Failed, found: refused, ttl: ttlSettled}
 	case slices.ContainsFunc(wishes, func(wish wish) bool { return wish.manifest == nil && wish.held.exists() }):
-		return outcome{state: finding.Failed, found: heldFinding(wishes), ttl: ttlRequired}
+		return outcome{state: finding.Failed, found: heldFinding(heldOf(wishes)), ttl: ttlRequired}
 	case len(deleted) > 0:
 		return failed("these were deleted and are created again: "+finding.Few(deleted), ttlComposed)
 	case len(deleting) > 0:

@@ -10,6 +10,7 @@ import (
 
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/decider/vald/release"
+	"github.com/function-chroma/function-chroma/function/shared/protocol"
 	"github.com/function-chroma/function-chroma/function/shared/reconcile"
 	"github.com/function-chroma/function-chroma/test/support/model"
 	"github.com/function-chroma/function-chroma/test/support/wire"
@@ -89,7 +90,7 @@ func (c *crossplane) pass(t model.T) reconcile.Result {
 	}
 	c.clusters.deploy(c.Objects)
 	for _, object := range c.Objects {
-		if isAuxiliaryObject(object) && !c.clusters.unreachable[deliveryOf(object).ProviderConfig] {
+		if object.GetKind() == protocol.ObjectKind && isAuxiliaryObject(object) && !c.clusters.unreachable[deliveryOf(object).ProviderConfig] {
 			c.provideAuxiliary(object)
 		}
 	}

@@ -50,12 +50,12 @@ func Decide(request reconcile.Request) (reconcile.Result, error) {
 		if old, err = w.replace(desired); err != nil {
 			return reconcile.Result{}, err
 		}
-		own.Resources = slices.Concat(old.resources, w.wishedResources(desired), w.auxiliaryResources(auxiliaries))
+		own.Resources = slices.Concat(old.resources, w.wishedResources(desired), w.policyResources(desired), w.auxiliaryResources(auxiliaries))
 		switching = w.switchPending(old)
-		own.Conditions = slices.Concat(w.serverReady(desired), w.upgradeBlocked(desired), w.vectorsSaved(desired))
+		own.Conditions = slices.Concat(w.serverReady(desired), w.upgradeBlocked(desired, old.held), w.vectorsSaved(desired))
 	}
 	conditions := w.conditions(outcomes)
-	status := w.status(desired, conditions, len(outcomes), old.switching)
+	status := w.status(desired, conditions, len(outcomes), old)
 	serves := len(outcomes) == len(phases()) && outcomes[2].state == finding.Succeeded && w.serves(desired)
 	data, err := w.decideData(state, desired, serves, status)
 	if err != nil {
@@ -100,7 +100,7 @@ func (w world) hasLocalPods(of wish) bool {
 	return !w.Settings.Vald.DeliverObjects && wasDeployed(of.existing.resource)
 }
 
-// warningsOf leaves out OnlyInMemory, which is the default and no event.
+// warningsOf leaves out OnlyInMemory, which is the default of the Vald Operator and no event.
 func warningsOf(events []reconcile.Event) []reconcile.Event {
 	return slices.DeleteFunc(events, func(event reconcile.Event) bool { return !event.Warning || event.Reason == finding.OnlyInMemory })
 }

@@ -9,6 +9,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/test/support/model"
 )
@@ -26,7 +27,7 @@ func TestDeliveryWrapsValdReleaseInObject(t *testing.T) {
 			local.settle(t)
 			c := newCrossplane(object())
 			c.Settings.Vald.DeliverObjects, c.Settings.Vald.ProviderConfigName = true, tc.template
-			c.pass(t)
+			c.settle(t)
 			got := c.Objects["Object/search-prod-green-a."+tc.want]
 			if got == nil || len(c.names("Object")) != 4 || len(c.names("ValdRelease")) != 0 {
 				t.Fatalf("\n%s\nwant four Objects and no ValdRelease, got %v", tc.reason, c.Refs)
@@ -165,6 +166,7 @@ func TestStatusListsClusters(t *testing.T) {
 	}
 	for i, serving := range map[int]int64{0: 5, 1: 5, 3: 0, 4: 0} {
 		want[i].Ready, want[i].ServingAgents, want[i].Index = new(serving > 0), serving, &valdv1.Index{Dimension: 768, DistanceType: "l2", ObjectType: "float"}
+		want[i].Defaults, want[i].Network = valdv1.DefaultsSafe, &chroma.NetworkStatus{Audience: chroma.AudienceNamespace}
 	}
 	if diff := cmp.Diff(want, c.status(t).Clusters); diff != "" {
 		t.Errorf("status.clusters: -want, +got:\n%s", diff)

@@ -24,7 +24,7 @@ func TestGenerationLabelFollowsUserChanges(t *testing.T) {
 	if status := c.status(t); status.ManagedGeneration != 1 || status.ObservedGeneration != 2 {
 		t.Errorf("created: want managed generation 1 of 2, got %d of %d", status.ManagedGeneration, status.ObservedGeneration)
 	}
-	c.edit(func(v *valdv1.ValdOperatorRelease) { v.Spec.VectorEngine.Vald.Agent.NGT.SearchEdgeSize = 3 })
+	c.edit(func(v *valdv1.ValdOperatorRelease) { v.Spec.VectorEngine.Vald.Indexer.Concurrency = 3 })
 	c.settle(t)
 	if diff := cmp.Diff(all("3"), c.names("ValdRelease")); diff != "" {
 		t.Errorf("changed: -want, +got:\n%s", diff)

@@ -80,15 +80,32 @@ func (w world) isDisposable() bool {
 // heldChange judges the change of a wish.
 func (w world) heldChange(of wish) heldChange {
 	risks := of.change.Risks()
+	revision := fmt.Sprint(w.vor.GetUID(), "/", w.managedGeneration())
+	if of.change.From != nil {
+		revision = revisionOf(of.existing.resource)
+	}
+	return w.unlessAllowed(of.change, revision, risks)
+}
+
+// heldRemoval judges the deletion of an old Vald. A cluster that returns to the spec and leaves it again needs another permission.
+func (w world) heldRemoval(resource *unstructured.Unstructured) heldChange {
+	if !wasDeployed(resource) {
+		return heldChange{}
+	}
+	change := hold.Change{From: values.Of(installation{resource: resource}.release().Object)}
+	return w.unlessAllowed(change, revisionOf(resource)+"/"+w.switchID(resource), change.RemovalRisks())
+}
+
+// revisionOf names the state of a resource. Each applied change raises the generation, and so uses up its permission.
+func revisionOf(resource *unstructured.Unstructured) string {
+	return fmt.Sprint(resource.GetUID(), "/", values.Values(resource.Object).Number("metadata.generation", 0))
+}
+
+func (w world) unlessAllowed(change hold.Change, revision string, risks []finding.Finding) heldChange {
 	if len(risks) == 0 || w.isDisposable() {
 		return heldChange{}
 	}
-	// Each applied change raises the generation, and so uses up its permission.
-	revision := fmt.Sprint(w.vor.GetUID(), "/", w.managedGeneration())
-	if resource := of.existing.resource; of.change.From != nil {
-		revision = fmt.Sprint(resource.GetUID(), "/", values.Values(resource.Object).Number("metadata.generation", 0))
-	}
-	id := of.change.ID(revision, risks)
+	id := change.ID(revision, risks)
 	if slices.Contains(strings.Fields(strings.ReplaceAll(w.vor.GetAnnotations()[valdv1.AnnotationAllowChange], ",", " ")), id) {
 		return heldChange{}
 	}
@@ -104,18 +121,33 @@ func unchangedRelease(of wish) map[string]any {
 	return manifest
 }
 
+// A heldVald is a Vald with its held change.
+type heldVald struct {
+	heldChange
+
+	delivery valdv1.Delivery
+	// agents is the name of their workload.
+	agents string
+}
+
+func heldOf(wishes []wish) (all []heldVald) {
+	for _, wish := range wishes {
+		if wish.held.exists() {
+			all = append(all, heldVald{heldChange: wish.held, delivery: wish.delivery, agents: wish.values().Agents().Name})
+		}
+	}
+	return all
+}
+
 // heldFinding describes all held changes. The permission covers all of them, so the message names each risk.
-func heldFinding(wishes []wish) finding.Finding {
+func heldFinding(all []heldVald) finding.Finding {
 	var clusters, ids []string
 	var risks []finding.Finding
-	for _, wish := range wishes {
-		if !wish.held.exists() {
-			continue
-		}
-		clusters, ids = append(clusters, wish.delivery.Cluster), append(ids, wish.held.id)
-		for _, risk := range wish.held.risks {
-			if risk.Reason == finding.IndexSettingsChange {
-				risk = risk.With(finding.Facts{"agents": wish.values().Agents().Name})
+	for _, held := range all {
+		clusters, ids = append(clusters, held.delivery.Cluster), append(ids, held.id)
+		for _, risk := range held.risks {
+			if risk.Reason == finding.IndexSettingsChange || risk.Reason == finding.EdgeSizesKept {
+				risk = risk.With(finding.Facts{"agents": held.agents})
 			}
 			if !slices.ContainsFunc(risks, func(other finding.Finding) bool { return other.Text() == risk.Text() }) {
 				risks = append(risks, risk)
@@ -126,8 +158,8 @@ func heldFinding(wishes []wish) finding.Finding {
 }
 
 // upgradeBlocked reports held changes. The Vald Operator has no such condition, so it appears only if needed.
-func (w world) upgradeBlocked(wishes []wish) []reconcile.Condition {
-	if held := heldFinding(wishes); !held.None() {
+func (w world) upgradeBlocked(wishes []wish, removals []heldVald) []reconcile.Condition {
+	if held := heldFinding(append(heldOf(wishes), removals...)); !held.None() {
 		if w.wantsBackups() && !slices.ContainsFunc(wishes, changesDimension) {
 			held = held.In(finding.BackupFits)
 		}

@@ -2,6 +2,7 @@ package lifecycle
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -90,6 +91,8 @@ func TestHeldChangeKeepsVald(t *testing.T) {
 		"Template": {false, func(c *crossplane) {
 			c.Settings.Vald.DefaultTemplate = values.Values{}.With("spec.agent.podManagementPolicy", "Parallel")
 		}, finding.RestartLosesVectors},
+		"Edges":         {true, withVald(func(v *valdv1.Vald) { v.Agent.NGT.SearchEdgeSize = 50 }), finding.EdgeSizesKept},
+		"EdgesInMemory": {false, withVald(func(v *valdv1.Vald) { v.Agent.NGT.CreationEdgeSize = 50 }), finding.EdgeSizesKept},
 		"FewerMachines": {true, withMachines(5, "32Gi"), finding.FewerAgents},
 		"Resources":     {false, withMachines(6, "64Gi"), finding.RestartLosesVectors},
 		"VolumesOn":     {false, withVald(func(v *valdv1.Vald) { v.Agent.PersistentVolume.Enabled = true }), finding.StatefulSetChange},
@@ -189,7 +192,10 @@ func TestPVCsRememberIndex(t *testing.T) {
 	pvc := c.putPVC("25Gi")
 	wantReason(t, c.pass(t), finding.VectorsSaved, finding.IndexNotRecorded)
 	wantReason(t, c.run(t), finding.VectorsSaved, finding.SavedRegularly)
-	want := map[string]string{valdv1.AnnotationDimension: "768", valdv1.AnnotationDistanceType: "l2", valdv1.AnnotationObjectType: "float"}
+	want := map[string]string{
+		valdv1.AnnotationDimension: "768", valdv1.AnnotationDistanceType: "l2", valdv1.AnnotationObjectType: "float",
+		valdv1.AnnotationCreationEdgeSize: "20", valdv1.AnnotationSearchEdgeSize: "10",
+	}
 	if diff := cmp.Diff(want, pvc.GetAnnotations()); diff != "" || len(c.Refs) != 1 {
 		t.Fatalf("want only the ValdRelease, got %v. The record: -want, +got:\n%s", c.Refs, diff)
 	}
@@ -233,7 +239,7 @@ func TestVectorsSaved(t *testing.T) {
 			"The agents save only when they stop. A crash loses the vectors since their start.",
 		},
 		"InMemory": {
-			withVald(func(v *valdv1.Vald) { v.Agent.PersistentVolume = nil }),
+			withVald(func(v *valdv1.Vald) { v.Agent.PersistentVolume.Enabled = false }),
 			"This Vald keeps its data only in memory. An agent that restarts loses all its vectors.",
 		},
 		"SmallVolume": {
@@ -301,4 +307,101 @@ func TestPVCIsRecordedAfterAgentStarts(t *testing.T) {
 	c.clusters.unready["search-prod-green-a"] = true
 	c.putPVC("25Gi")
 	wantReason(t, c.run(t), finding.VectorsSaved, finding.IndexNotRecorded)
+}
+
+func TestEarlierRecordGetsEdgeSizes(t *testing.T) {
+	c := oneCluster(true)
+	pvc := c.putPVC("25Gi")
+	c.run(t)
+	want, earlier := pvc.GetAnnotations(), pvc.GetAnnotations()
+	delete(earlier, valdv1.AnnotationSearchEdgeSize)
+	pvc.SetAnnotations(earlier)
+	c.run(t)
+	if diff := cmp.Diff(want, pvc.GetAnnotations()); diff != "" {
+		t.Errorf("-want, +got:\n%s", diff)
+	}
+}
+
+func TestAllowedEdgesAreNotReportedAsApplied(t *testing.T) {
+	c := oneCluster(true)
+	pvc := c.putPVC("25Gi")
+	c.run(t)
+	setEdges := func(size int64) { withVald(func(v *valdv1.Vald) { v.Agent.NGT.SearchEdgeSize = size })(c) }
+	setEdges(50)
+	c.allowHeld(c.run(t))
+	answer := c.run(t)
+	wantReason(t, answer, finding.UpgradeBlocked, finding.NotBlocked)
+	wantReason(t, answer, finding.FieldsIgnored, finding.EdgeSizesKept)
+
+	setEdges(10)
+	answer = c.run(t)
+	wantReason(t, answer, finding.UpgradeBlocked, finding.NotBlocked)
+	wantReason(t, answer, finding.FieldsIgnored, finding.FieldsKnown)
+
+	c = oneCluster(true)
+	c.Objects[model.Key(pvc)] = pvc
+	setEdges(50)
+	wantReason(t, c.run(t), finding.UpgradeBlocked, finding.EdgeSizesKept)
+}
+
+func TestInnerProductIsHeldForNewVald(t *testing.T) {
+	c := oneCluster(true)
+	withVald(func(v *valdv1.Vald) { v.Agent.NGT.DistanceType = "ip" })(c)
+	answer := c.run(t)
+	wantReason(t, answer, finding.UpgradeBlocked, finding.DistanceIgnored)
+	if len(c.Refs) != 0 {
+		t.Fatalf("want no resources, got %v", c.Refs)
+	}
+	c.allowHeld(answer)
+	c.run(t)
+	c.XR.SetAnnotations(nil)
+	answer = c.run(t)
+	wantReason(t, answer, finding.UpgradeBlocked, finding.NotBlocked)
+	wantReason(t, answer, finding.FieldsIgnored, finding.DistanceIgnored)
+}
+
+func TestRemovalWithoutVolumesIsHeld(t *testing.T) {
+	deactivate := func(v *valdv1.ValdOperatorRelease) { v.Spec.Infrastructure[2].Active = false }
+	remove := func(v *valdv1.ValdOperatorRelease) { v.Spec.Infrastructure = v.Spec.Infrastructure[:2] }
+	for name, tc := range map[string]struct {
+		volumes, delivered bool
+		annotation         string
+		change             func(*valdv1.ValdOperatorRelease)
+		want               finding.Reason
+	}{
+		"Deactivated": {change: deactivate, want: finding.RemovalLosesVectors},
+		"Removed":     {change: remove, want: finding.RemovalLosesVectors},
+		"Delivered":   {change: remove, delivered: true, want: finding.RemovalLosesVectors},
+		"Volumes":     {change: deactivate, volumes: true},
+		"Disposable":  {change: deactivate, annotation: valdv1.AnnotationDisposableData},
+		"Immediately": {change: deactivate, annotation: valdv1.AnnotationSwitchImmediately},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newCrossplane(object())
+			c.Settings.Vald.DeliverObjects = tc.delivered
+			withVald(func(v *valdv1.Vald) { v.Agent.PersistentVolume = &valdv1.PersistentVolume{Enabled: tc.volumes} })(c)
+			if tc.annotation != "" {
+				c.annotate(tc.annotation, "true")
+			}
+			c.run(t)
+			c.edit(tc.change)
+			wantReason(t, c.run(t), finding.UpgradeBlocked, tc.want)
+			if tc.want != "" {
+				c.clusters.unready["search-prod-green-a"] = true // That makes no switch of it.
+				wantReason(t, c.run(t), finding.UpgradeBlocked, tc.want)
+				var ids []string
+				for _, cluster := range c.status(t).Clusters {
+					ids = append(ids, cluster.HeldChange)
+				}
+				if len(c.valds()) != 4 {
+					t.Fatalf("want all Valds until the permission, got %v", c.valds())
+				}
+				c.annotate(valdv1.AnnotationAllowChange, strings.Join(ids, ","))
+				wantReason(t, c.run(t), finding.UpgradeBlocked, finding.NotBlocked)
+			}
+			if len(c.valds()) != 2 {
+				t.Errorf("want two Valds, got %v", c.valds())
+			}
+		})
+	}
 }

@@ -2,6 +2,7 @@ package lifecycle
 
 import (
 	"fmt"
+	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -33,12 +34,31 @@ func (w world) warnings(wishes []wish) []finding.Finding {
 	}
 	add(finding.UnknownFields, "fields", vald.UnknownFields(w.vor))
 	add(finding.VolumeSizeKept, "clusters", keptVolumes(wishes))
+	for _, wish := range wishes {
+		for _, found := range withoutEffect(wish) {
+			if !slices.ContainsFunc(warnings, func(other finding.Finding) bool { return other.Text() == found.Text() }) {
+				warnings = append(warnings, found)
+			}
+		}
+	}
 	add(finding.TooFewAgents, "clusters", withTooFewAgents(wishes))
 	add(finding.AgentPoolEmpty, "roles", withEmptyAgentPool(w.vor.Spec.Infrastructure))
 	if w.config.NodePool.RequireMatch && w.Settings.Vald.DeliverObjects {
 		warnings = append(warnings, finding.New(finding.NodesNotVisible, nil))
 	}
 	return warnings
+}
+
+// withoutEffect returns the settings of a deployed ValdRelease that its index does not have.
+func withoutEffect(of wish) (all []finding.Finding) {
+	deployed := of.change.From
+	if kept := of.change.KeptEdges(deployed); deployed != nil && len(kept) > 0 {
+		all = append(all, finding.New(finding.EdgeSizesKept, finding.Facts{"changes": finding.Few(kept), "agents": deployed.Agents().Name}))
+	}
+	if deployed.IgnoresDistance() {
+		all = append(all, finding.New(finding.DistanceIgnored, nil))
+	}
+	return all
 }
 
 // keptVolumes are the clusters whose agents keep another size than the spec asks for.

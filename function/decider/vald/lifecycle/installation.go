@@ -20,6 +20,7 @@ const (
 	askPods         = "vald-pods"
 	askStatefulSets = "vald-statefulsets"
 	askPVCs         = "vald-pvcs"
+	askRole         = "vald-discoverer-role"
 )
 
 // An installation is what exists of the Vald of one cluster. Of another cluster, the function sees no Pods and no PVCs.

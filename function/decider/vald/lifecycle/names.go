@@ -68,6 +68,17 @@ func (w world) requirementsOfWishes(wishes []wish, auxiliaries map[string]protoc
 	for _, wish := range wishes {
 		maps.Copy(required, schedulingQuestions(wish))
 		maps.Copy(required, nodes.Questions(wish.existing.pods...))
+		if w.asksForRole(wish) {
+			required[askRole] = reconcile.Requirement{APIVersion: "rbac.authorization.k8s.io/v1", Kind: "ClusterRole", Name: valdv1.DiscovererRole}
+		}
+		if w.seesPolicies(wish) {
+			required[reconcile.AskPolicies] = reconcile.Requirement{APIVersion: "networking.k8s.io/v1", Kind: kindPolicy, Namespace: w.vor.GetNamespace()}
+		}
+		if role, policy := policyRole(wish.delivery), wish.policy; policy != nil && w.Observed[role] == nil {
+			required[askName(role)] = reconcile.Requirement{
+				APIVersion: policy.GetAPIVersion(), Kind: policy.GetKind(), Namespace: policy.GetNamespace(), Name: policy.GetName(),
+			}
+		}
 	}
 	for role, object := range auxiliaries {
 		if w.Observed[role] == nil {

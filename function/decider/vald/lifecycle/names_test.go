@@ -56,6 +56,11 @@ func TestForeignValdReleaseIsNotAdopted(t *testing.T) {
 				tc.metadata + "}, spec: {theirs: true}}")
 			uid, before := foreign.GetUID(), foreign.DeepCopy()
 			answer := c.settle(t)
+			for _, object := range c.Objects {
+				if object.GetName() == policyPrefix+foreign.GetName() {
+					t.Error("a NetworkPolicy closes a Vald that is not new")
+				}
+			}
 			if short(answer) != tc.want || answer.Ready != tc.adopted {
 				t.Errorf("\n%s\nwant %s, got %s: %s", tc.reason, tc.want, short(answer), answer.Conditions[len(ofPhases(answer))-1].Message)
 			}
@@ -171,7 +176,7 @@ func TestOtherStepsAreLeftAlone(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(answer.Resources) != 4 {
-		t.Errorf("want four ValdReleases, got %v", answer.Resources)
+	if len(answer.Resources) != 8 {
+		t.Errorf("want four ValdReleases with their NetworkPolicies, got %v", answer.Resources)
 	}
 }

@@ -133,7 +133,7 @@ func TestRandomChanges(t *testing.T) {
 		c.clusters.reports = newClusters().reports
 		c.edit(func(v *valdv1.ValdOperatorRelease) {
 			v.Spec = object().Spec
-			v.Spec.VectorEngine.Vald.Agent.NGT.SearchEdgeSize = 99
+			v.Spec.VectorEngine.Vald.Indexer.Concurrency = 99
 		})
 		var answer reconcile.Result
 		for range 12 {
@@ -158,7 +158,7 @@ func TestRandomChanges(t *testing.T) {
 			t.Fatalf("want %s and four objects of kind %s, got %s and %v", atRest, kind, short(answer), c.snapshotOfObjects())
 		}
 		for name, object := range c.Objects {
-			if object.GetKind() == kind && !isAuxiliaryObject(object) && !strings.Contains(fmt.Sprint(object.Object), "search_edge_size:99") {
+			if object.GetKind() == kind && !isAuxiliaryObject(object) && !strings.Contains(fmt.Sprint(object.Object), "concurrency:99") {
 				t.Fatalf("%s does not follow the object", name)
 			}
 		}

@@ -61,14 +61,14 @@ func TestOtherContentIsTriedAtOnce(t *testing.T) {
 	c := newCrossplane(object())
 	c.settle(t)
 	c.Forbidden = map[string]string{"ValdRelease/search-prod-blue-a": "no"}
-	c.edit(func(v *valdv1.ValdOperatorRelease) { v.Spec.VectorEngine.Vald.Agent.NGT.SearchEdgeSize = 3 })
+	c.edit(func(v *valdv1.ValdOperatorRelease) { v.Spec.VectorEngine.Vald.Indexer.Concurrency = 3 })
 	c.pass(t)
 	if answer := c.pass(t); short(answer) != provisioned+" WaitingCreateVrs=False/Failed Completed=Unknown/Progressing" ||
 		c.Objects["ValdRelease/search-prod-blue-a"] == nil {
 		t.Fatalf("want it refused and kept, got %s", short(answer))
 	}
 	c.Forbidden = nil
-	c.edit(func(v *valdv1.ValdOperatorRelease) { v.Spec.VectorEngine.Vald.Agent.NGT.SearchEdgeSize = 4 })
+	c.edit(func(v *valdv1.ValdOperatorRelease) { v.Spec.VectorEngine.Vald.Indexer.Concurrency = 4 })
 	if answer := c.settle(t); short(answer) != atRest {
 		t.Errorf("want %s, got %s: %s", atRest, short(answer), answer.Conditions[1].Message)
 	}

@@ -22,6 +22,9 @@ func (w world) vectorsSaved(wishes []wish) []reconcile.Condition {
 	if w.isDisposable() {
 		return w.optional(finding.VectorsSaved, metav1.ConditionUnknown, finding.New(finding.DataDisposable, nil))
 	}
+	if slices.ContainsFunc(wishes, func(of wish) bool { return of.lookup == lookupPending }) {
+		return nil // The defaults of a Vald are not known before its lookup.
+	}
 	var warnings []finding.Finding
 	for _, wish := range wishes {
 		for _, found := range saveWarnings(wish, w.Now) {

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/function-chroma/function-chroma/function/decider/vald/health"
+	"github.com/function-chroma/function-chroma/function/decider/vald/hold"
 	"github.com/function-chroma/function-chroma/function/decider/vald/values"
 	"github.com/function-chroma/function-chroma/function/shared/nodes"
 	"github.com/function-chroma/function-chroma/function/shared/protocol"
@@ -59,6 +60,9 @@ func (w world) health(of wish) health.Verdict {
 		if w.Required[askClassOf(of.role)].Absent() {
 			missing.StorageClass = asked[askClassOf(of.role)].Name
 		}
+		missing.DefaultClass = health.Unschedulable(pod) && slices.ContainsFunc(of.existing.pvcs, func(pvc hold.PVC) bool {
+			return pvc.Spec.StorageClassName == nil && pvc.Status.Phase == corev1.ClaimPending && strings.HasSuffix(pvc.Name, "-"+pod.Name)
+		})
 		seen.Failure, seen.AgentFails = health.Cause(pod, missing), pod.Labels[values.LabelApp] == agents.Name
 		// A new, empty agent must not count in the place of one that has vectors.
 		if ordinal, err := strconv.ParseInt(strings.TrimPrefix(pod.Name, agents.Name+"-"), 10, 64); err == nil && ordinal < served {
@@ -85,7 +89,7 @@ func (w world) remoteHealth(of wish, served int64) health.Verdict {
 		// With only the permission to get, the provider reports the workload, and then fails to compare it.
 		case synced.Status == metav1.ConditionTrue, strings.Contains(synced.Message, "cannot get desired state"):
 			pods[target.prefix] = remotePods(installed(observer), of.release.Name)
-		case strings.Contains(synced.Message, "is forbidden"):
+		case strings.Contains(synced.Message, forbiddenToProvider):
 			return health.Verdict{State: health.Forbidden, Finding: finding.New(finding.ValdNotObservable, nil)}
 		case strings.Contains(synced.Message, notFoundByProvider):
 			pods[target.prefix] = health.Pods{Wanted: target.Replicas}

@@ -31,6 +31,11 @@ func TestUnreadyPodHasCause(t *testing.T) {
 		"NoNode":   {pending, []string{class}, noNode},
 		"NoClass":  {pending, []string{node}, noClass},
 		"Neither":  {pending, nil, noNode + " Also: " + noClass},
+		"NoDefaultClass": {
+			pending, []string{node, class, `{apiVersion: v1, kind: PersistentVolumeClaim, status: {phase: Pending},
+  metadata: {name: vald-agent-pvc-vald-agent-0, namespace: search-prod, labels: {app: vald-agent}}}`},
+			"The agents need a default StorageClass, which does not exist.",
+		},
 		"NodeFull": {pending, []string{node, class}, failing + "No node can run Pod vald-agent-0. Insufficient cpu."},
 		"Crash": {
 			`{containerStatuses: [{name: a, lastState: {terminated: {exitCode: 2}}}]}`, nil, failing + "The server in Pod vald-agent-0 keeps exiting with code 2.",
@@ -41,6 +46,7 @@ func TestUnreadyPodHasCause(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := oneCluster(true)
+			withVald(func(v *valdv1.Vald) { v.Agent.PersistentVolume.StorageClass = "standard" })(c)
 			c.run(t)
 			c.clusters.frozen = true
 			c.set(onlySet, "status.readyReplicas", int64(11))
@@ -111,8 +117,8 @@ func TestOnlyReadyValdReplacesOldOne(t *testing.T) {
 	wantReason(t, answer, finding.SwitchPending, finding.SwitchUnconfirmed)
 	c.annotate(valdv1.AnnotationConfirmSwitch, idIn(model.Condition(answer, finding.SwitchPending).Message))
 	wantReason(t, c.run(t), finding.SwitchPending, finding.SwitchComplete)
-	if len(c.Objects) != 6 {
-		t.Errorf("want three Objects for each new cluster, got %v", c.Refs)
+	if len(c.Objects) != 8 {
+		t.Errorf("want four Objects for each new cluster, got %v", c.Refs)
 	}
 }
 

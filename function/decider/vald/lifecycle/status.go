@@ -1,6 +1,8 @@
 package lifecycle
 
 import (
+	"slices"
+
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
@@ -10,7 +12,7 @@ import (
 )
 
 // status with the conditions of this reconciliation. The phase is the last one that was evaluated, but Completed only if it is.
-func (w world) status(wishes []wish, conditions []reconcile.Condition, evaluated int, old []valdv1.Delivery) *valdv1.ValdOperatorReleaseStatus {
+func (w world) status(wishes []wish, conditions []reconcile.Condition, evaluated int, old switchover) *valdv1.ValdOperatorReleaseStatus {
 	completed := int64(0)
 	for _, condition := range conditions {
 		if condition.Status == metav1.ConditionTrue {
@@ -27,8 +29,8 @@ func (w world) status(wishes []wish, conditions []reconcile.Condition, evaluated
 		ObservedGeneration: w.vor.GetGeneration(),
 		ManagedGeneration:  w.managedGeneration(),
 		SpecHash:           w.specHash,
-		Clusters:           w.clusters(wishes),
-		OldDeliveries:      old,
+		Clusters:           w.withHeldRemovals(w.clusters(wishes), old.held),
+		OldDeliveries:      old.switching,
 	}
 }
 
@@ -61,11 +63,28 @@ func (w world) clusters(wishes []wish) []valdv1.ClusterStatus {
 			}
 			if known && entry.Active {
 				status = withVectors(status, wish)
-			} else if status.Created {
-				status.Index = w.lastStatus(delivery).Index
+				if w.tracesOf(wish).hadRelease() {
+					status.Defaults, status.Network = wish.defaults, w.networkStatus(wish)
+				}
+			} else if last := w.lastStatus(delivery); status.Created {
+				status.Index, status.Defaults, status.Network = last.Index, last.Defaults, last.Network
 			}
 			clusters = append(clusters, status)
 		}
+	}
+	return clusters
+}
+
+// withHeldRemovals adds the ids of old Valds. The cluster of such a Vald can have left the spec.
+func (w world) withHeldRemovals(clusters []valdv1.ClusterStatus, removals []heldVald) []valdv1.ClusterStatus {
+	for _, held := range removals {
+		at := slices.IndexFunc(clusters, func(one valdv1.ClusterStatus) bool { return one.Name == held.delivery.Cluster })
+		if at < 0 {
+			last := w.lastStatus(held.delivery)
+			last.Name, last.ProviderConfig, last.Active = held.delivery.Cluster, held.delivery.ProviderConfig, false
+			at, clusters = len(clusters), append(clusters, last)
+		}
+		clusters[at].HeldChange = held.id
 	}
 	return clusters
 }

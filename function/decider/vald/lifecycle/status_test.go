@@ -23,7 +23,7 @@ func TestDefinitionDeclaresStatus(t *testing.T) {
 		object.Object["status"] = map[string]any{"conditions": []any{map[string]any{"type": "Deployed", "status": "True"}}}
 	}
 	c.Forbidden = map[string]string{"ValdRelease/search-prod-blue-a": "no"}
-	c.edit(func(vor *valdv1.ValdOperatorRelease) { vor.Spec.VectorEngine.Vald.Agent.NGT.SearchEdgeSize = 3 })
+	c.edit(func(vor *valdv1.ValdOperatorRelease) { vor.Spec.VectorEngine.Vald.Indexer.Concurrency = 3 })
 	c.pass(t)
 	c.pass(t)
 	if status := c.status(t); len(status.Retries) != 1 || status.Clusters[0].Deployed == nil || status.Clusters[0].Volume == "" {

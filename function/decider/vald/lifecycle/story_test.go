@@ -155,7 +155,7 @@ func TestFailureKeepsValdReleases(t *testing.T) {
 
 			tc.change(c)
 			// Beside what makes it wait, a change that would change every ValdRelease.
-			c.edit(func(v *valdv1.ValdOperatorRelease) { v.Spec.VectorEngine.Vald.Agent.NGT.SearchEdgeSize = 3 })
+			c.edit(func(v *valdv1.ValdOperatorRelease) { v.Spec.VectorEngine.Vald.Indexer.Concurrency = 3 })
 			answer := c.settle(t)
 			if !strings.Contains(short(answer), tc.want) || answer.Ready || len(ofPhases(answer)) != 3 {
 				t.Errorf("\n%s\nwant %s among three conditions, not ready; got %s", tc.reason, tc.want, short(answer))
@@ -166,12 +166,12 @@ func TestFailureKeepsValdReleases(t *testing.T) {
 
 			c.Settings.Vald = settings
 			c.XR.Object["spec"] = good.Object["spec"]
-			c.edit(func(v *valdv1.ValdOperatorRelease) { v.Spec.VectorEngine.Vald.Agent.NGT.SearchEdgeSize = 4 })
+			c.edit(func(v *valdv1.ValdOperatorRelease) { v.Spec.VectorEngine.Vald.Indexer.Concurrency = 4 })
 			if answer = c.settle(t); short(answer) != atRest || !answer.Ready {
 				t.Errorf("\n%s\nafterwards: want %s, got %s", tc.reason, atRest, short(answer))
 			}
 			for _, object := range c.Objects {
-				if object.GetKind() == "ValdRelease" && !strings.Contains(fmt.Sprint(object.Object), "search_edge_size:4") {
+				if object.GetKind() == "ValdRelease" && !strings.Contains(fmt.Sprint(object.Object), "concurrency:4") {
 					t.Errorf("\n%s\nafterwards: %s is not changed", tc.reason, object.GetName())
 				}
 			}
@@ -209,7 +209,7 @@ func TestMissingIDKeepsLast(t *testing.T) {
 		for _, entry := range v.Spec.Infrastructure {
 			entry.Clusters[0].ID = ""
 		}
-		v.Spec.VectorEngine.Vald.Agent.NGT.SearchEdgeSize = 99
+		v.Spec.VectorEngine.Vald.Indexer.Concurrency = 99
 	})
 	answer := c.settle(t)
 	const want = "Waiting for Cluster Creation. " +
@@ -217,7 +217,7 @@ func TestMissingIDKeepsLast(t *testing.T) {
 	if short(answer) != atRest || answer.Conditions[0].Message != want {
 		t.Errorf("want %s, %q\ngot  %s, %q", atRest, want, short(answer), answer.Conditions[0].Message)
 	}
-	if spec := fmt.Sprint(c.Objects["ValdRelease/search-prod-green-a"].Object["spec"]); !strings.Contains(spec, "search_edge_size:99") {
+	if spec := fmt.Sprint(c.Objects["ValdRelease/search-prod-green-a"].Object["spec"]); !strings.Contains(spec, "concurrency:99") {
 		t.Errorf("the ValdRelease does not follow the object: %s", spec)
 	}
 	if got := c.status(t).Clusters[0].ID; got != "id-green-a" {

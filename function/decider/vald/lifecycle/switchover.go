@@ -36,6 +36,8 @@ type oldVald struct {
 	unreachable bool
 	// uninstalling: an earlier reconciliation has stopped it.
 	uninstalling bool
+	// removal is held if the Vald has its vectors only in memory.
+	removal heldChange
 }
 
 // A fate of an old Vald.
@@ -52,6 +54,8 @@ const (
 	awaitsUser
 	// awaitsCluster until provider-kubernetes can reach the cluster.
 	awaitsCluster
+	// awaitsPermission until a user has allowed the loss of its vectors.
+	awaitsPermission
 )
 
 // switches says whether successors replace the Vald, and a user has to confirm it.
@@ -69,6 +73,8 @@ func (o oldVald) fate() fate {
 		return awaitsUser
 	case o.unreachable:
 		return awaitsCluster
+	case o.removal.exists() && !o.immediately && !o.switches():
+		return awaitsPermission
 	}
 	return deleted
 }
@@ -82,6 +88,8 @@ type switchover struct {
 	waiting map[fate][]string
 	// ids confirm the switch.
 	ids []string
+	// held are the old Valds that wait for a permission.
+	held []heldVald
 }
 
 // replace the old Valds, which are the observed resources that are not wished.
@@ -106,6 +114,8 @@ func (w world) replace(wishes []wish) (switchover, error) {
 			if resource, err = detach(role, object); err != nil {
 				return switchover{}, err
 			}
+		case awaitsPermission:
+			out.held = append(out.held, heldVald{heldChange: old.removal, delivery: delivery})
 		case awaitsUser, awaitsCluster:
 			out.ids = append(out.ids, w.switchID(object))
 			fallthrough
@@ -136,7 +146,7 @@ func (w world) old(object *unstructured.Unstructured, wishes []wish) oldVald {
 		settled:     true, created: true, ready: true,
 		// Without a UID, the provider has created nothing yet.
 		same: lost && uid == "", unreachable: lost || uid == "",
-		uninstalling: isUninstalling(object),
+		uninstalling: isUninstalling(object), removal: w.heldRemoval(object),
 	}
 	successors := wishes
 	if i := slices.IndexFunc(wishes, func(wish wish) bool { return wish.delivery.Cluster == delivery.Cluster }); i >= 0 {
@@ -153,6 +163,9 @@ func (w world) old(object *unstructured.Unstructured, wishes []wish) oldVald {
 			!slices.Contains(w.vor.Status.OldDeliveries, wish.delivery) // It has just returned to the spec.
 	}
 	out.settled = out.settled && slices.ContainsFunc(successors, func(wish wish) bool { return wish.health.State.Ready() })
+	if last := w.lastStatus(delivery); !last.Active && last.HeldChange != "" { // A later failure of another Vald makes no switch of it.
+		out.settled = true
+	}
 	return out
 }
 

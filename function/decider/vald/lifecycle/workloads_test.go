@@ -60,9 +60,10 @@ func (c clusters) install(objects map[string]*unstructured.Unstructured) {
 	}
 }
 
+// isAuxiliaryObject is true for all that the function composes beside the Valds.
 func isAuxiliaryObject(object *unstructured.Unstructured) bool {
-	return strings.HasPrefix(object.GetName(), lookupPrefix) || object.GetKind() == protocol.ObjectKind &&
-		slices.Contains([]string{"StatefulSet", "Deployment", "PersistentVolumeClaim"}, protocol.Manifest(object).GetKind())
+	return object.GetKind() == kindPolicy || strings.HasPrefix(object.GetName(), lookupPrefix) || object.GetKind() == protocol.ObjectKind &&
+		slices.Contains([]string{"StatefulSet", "Deployment", "PersistentVolumeClaim", "ClusterRole", kindPolicy}, protocol.Manifest(object).GetKind())
 }
 
 // provideAuxiliary annotates a PVC, or reads a workload of another cluster.
@@ -74,6 +75,18 @@ func (c *crossplane) provideAuxiliary(object *unstructured.Unstructured) {
 	}
 	if pvc := c.Objects[model.Key(manifest)]; pvc != nil {
 		pvc.SetAnnotations(labels.Merge(pvc.GetAnnotations(), manifest.GetAnnotations()))
+		object.Object["status"] = providerStatus(pvc.DeepCopy(), "")
+		return
+	}
+	switch kind := manifest.GetKind(); {
+	case c.clusters.forbidden[kind]:
+		object.Object["status"] = providerStatus(nil, `observe failed: cannot get object: "name" is forbidden`)
+		return
+	case kind == "PersistentVolumeClaim":
+		object.Object["status"] = providerStatus(nil, "observe failed: external resource does not exist")
+		return
+	case kind == "ClusterRole", kind == kindPolicy:
+		object.Object["status"] = providerStatus(manifest, "")
 		return
 	}
 	synced := map[string]any{"type": "Synced", "status": string(protocol.Status(c.clusters.observeError == "")), "message": c.clusters.observeError}
@@ -86,6 +99,18 @@ func (c *crossplane) provideAuxiliary(object *unstructured.Unstructured) {
 			status["atProvider"] = map[string]any{"manifest": c.clusters.workloads(protocol.Manifest(delivery))[manifest.GetKind()].Object}
 		}
 	}
+}
+
+// providerStatus is that of an Object which has found its target, or else has failed.
+func providerStatus(found *unstructured.Unstructured, failure string) map[string]any {
+	works := string(protocol.Status(found != nil))
+	status := map[string]any{"conditions": []any{
+		map[string]any{"type": "Ready", "status": works}, map[string]any{"type": "Synced", "status": works, "message": failure},
+	}}
+	if found != nil {
+		status["atProvider"] = map[string]any{"manifest": found.Object}
+	}
+	return status
 }
 
 // provideLookup reports the ValdRelease that another Object has written to the same cluster.

@@ -20,7 +20,7 @@ type world struct {
 	reconcile.Request
 
 	vor *valdv1.ValdOperatorRelease
-	// config of the build, unless it cannot be read.
+	// config of the build, unless it cannot be read. It has the defaults of the Vald Operator.
 	config      config.Config
 	configError error
 	// withoutID are the active clusters whose id is only in the status.
@@ -47,7 +47,7 @@ func read(request reconcile.Request) (world, error) {
 	users := maps.Clone(spec)
 	delete(users, "crossplane")
 	w.specHash = protocol.Fingerprint(users)
-	w.config, w.configError = config.Parse(request.Settings.Vald.Config, request.Settings.Vald.Environment)
+	w.config, w.configError = config.Parse(valdv1.DefaultsOperator, request.Settings.Vald.Config, request.Settings.Vald.Environment)
 	for _, condition := range w.vor.Status.Conditions {
 		w.before[finding.ConditionType(condition.Type)] = condition
 	}
@@ -78,6 +78,9 @@ func (w world) input(wishes []wish, auxiliaries map[string]protocol.Object) prot
 	for _, wish := range wishes {
 		in.Names[wish.role] = w.Required[askName(wish.role)]
 		in.Content[wish.role] = protocol.Fingerprint(wish.manifest)
+		if role := policyRole(wish.delivery); wish.policy != nil {
+			in.Names[role], in.Content[role] = w.Required[askName(role)], protocol.Fingerprint(wish.policy.Object)
+		}
 	}
 	for role, object := range auxiliaries {
 		in.Names[role] = w.Required[askName(role)]

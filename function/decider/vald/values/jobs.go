@@ -17,7 +17,10 @@ const (
 	customIngress = "defaults.networkPolicy.custom.ingress"
 )
 
-// Admitting returns values whose NetworkPolicies admit the Jobs of a ValdOperatorRelease. A NetworkPolicy of our own would cut the agents off
+// HasPolicies says whether the chart creates its NetworkPolicies.
+func (v Values) HasPolicies() bool { return v.Flag(policiesEnabled, false) }
+
+// Admitting returns values whose NetworkPolicies admit the Jobs of a ValdOperatorRelease. A NetworkPolicy for the Jobs would cut the agents off
 // from the gateway whenever those of the chart are missing.
 func (v Values) Admitting(name string) Values {
 	if v.Admits(name) {
@@ -30,7 +33,7 @@ func (v Values) Admitting(name string) Values {
 // Admits says whether the chart has no NetworkPolicies, or they have the rule of Admitting.
 func (v Values) Admits(name string) bool {
 	rules, _ := v.At(customIngress).([]any)
-	return !v.Flag(policiesEnabled, false) || slices.ContainsFunc(rules, func(rule any) bool {
+	return !v.HasPolicies() || slices.ContainsFunc(rules, func(rule any) bool {
 		fields, _ := rule.(map[string]any)
 		return Values(fields).Equal(jobsRule(name))
 	})

@@ -21,6 +21,9 @@ func Of(manifest map[string]any) Values {
 	return spec
 }
 
+// AsSpec returns a ValdRelease that has only these values.
+func (v Values) AsSpec() map[string]any { return map[string]any{"spec": map[string]any(v)} }
+
 // At returns the value at a path like agent.ngt.dimension, or nil.
 func (v Values) At(path string) any {
 	value, _, _ := unstructured.NestedFieldNoCopy(v, strings.Split(path, ".")...)

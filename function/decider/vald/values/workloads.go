@@ -54,9 +54,14 @@ func (v Values) workload(path string, usual Workload) Workload {
 	return out
 }
 
+func (w Workload) pvcPrefix() string { return w.Name + "-pvc-" + w.Name + "-" }
+
+// FirstPVC returns the name of the PVC that each Vald with volumes has.
+func (w Workload) FirstPVC() string { return w.pvcPrefix() + "0" }
+
 // Ordinal returns the number of the agent that uses a PVC.
 func (w Workload) Ordinal(pvc string) (ordinal int64, ok bool) {
-	suffix, ok := strings.CutPrefix(pvc, w.Name+"-pvc-"+w.Name+"-")
+	suffix, ok := strings.CutPrefix(pvc, w.pvcPrefix())
 	ordinal, err := strconv.ParseInt(suffix, 10, 64)
 	return ordinal, ok && err == nil && ordinal >= 0
 }
@@ -77,6 +82,29 @@ func (v Values) Index() valdv1.Index {
 }
 
 const innerProduct = "innerproduct"
+
+// IgnoresDistance says whether the agents search with l2 instead of the distance in the values.
+func (v Values) IgnoresDistance() bool { return v.Index().DistanceType == innerProduct }
+
+// Edges are the numbers of edges in the graph of an index. A saved index keeps them.
+type Edges struct{ Creation, Search int64 }
+
+// ChangesTo describes the sizes that differ.
+func (e Edges) ChangesTo(other Edges) (changes []string) {
+	if e.Creation != other.Creation {
+		changes = append(changes, fmt.Sprintf("creationEdgeSize from %d to %d", e.Creation, other.Creation))
+	}
+	if e.Search != other.Search {
+		changes = append(changes, fmt.Sprintf("searchEdgeSize from %d to %d", e.Search, other.Search))
+	}
+	return changes
+}
+
+// Edges returns those of a new index.
+func (v Values) Edges() Edges {
+	const usual = 50
+	return Edges{Creation: v.Number("agent.ngt.creation_edge_size", usual), Search: v.Number("agent.ngt.search_edge_size", usual)}
+}
 
 // WithIndex returns the values with other settings of the index.
 func (v Values) WithIndex(index valdv1.Index) Values {
@@ -105,6 +133,9 @@ func (v Volume) Exists() bool { return v != Volume{} }
 func (v Volume) Kind() string {
 	if !v.Exists() {
 		return "none"
+	}
+	if v.StorageClass == "" {
+		return "the default StorageClass with " + v.AccessMode
 	}
 	return fmt.Sprintf("StorageClass %q with %s", v.StorageClass, v.AccessMode)
 }

@@ -23,7 +23,7 @@ protectKernelDefaults: true
 clusterDNS: ["{{ .DNS }}"]
 clusterDomain: cluster.local
 resolvConf: {{ .Folder }}/resolv.conf
-evictionHard: {memory.available: 100Mi, nodefs.available: 1%, imagefs.available: 1%, nodefs.inodesFree: 1%}
+evictionHard: {memory.available: 100Mi, nodefs.available: {{ if .HasOwnDisk }}10%{{ else }}1%{{ end }}, imagefs.available: 1%, nodefs.inodesFree: 1%}
 imageGCHighThresholdPercent: 100
 imageGCLowThresholdPercent: 99
 serializeImagePulls: false

@@ -14,7 +14,8 @@ agent:
   persistentVolume: {}
 discoverer:
   enabled: true
-  clusterRole: {name: discoverer}
+  clusterRole: {enabled: true, name: discoverer}
+  clusterRoleBinding: {name: discoverer}
 gateway:
   lb: {enabled: false, gateway_config: {}}
 manager:

@@ -28,6 +28,13 @@ type Config struct {
 	ObjectType   string `json:"object_type"`
 	IndexPath    string `json:"index_path"`
 	InMemory     bool   `json:"enable_in_memory_mode"`
+	Edges
+}
+
+// Edges of the graph. The stand-in has none, and only reports them.
+type Edges struct {
+	Creation int64 `json:"creation_edge_size,omitempty"`
+	Search   int64 `json:"search_edge_size,omitempty"`
 }
 
 // An Agent has its vectors in memory. It indexes and saves them only on request, and when it stops cleanly.
@@ -49,6 +56,7 @@ type savedIndex struct {
 	NGT       map[string]int               `json:"ngt"`
 	Vectors   map[string]valdclient.Vector `json:"vectors"`
 	Dimension *int64                       `json:"dimension"`
+	Edges     *Edges                       `json:"edges"`
 }
 
 // NewAgent loads the saved index, if there is one.
@@ -62,7 +70,7 @@ func NewAgent(name string, config Config) (*Agent, error) {
 	}
 	content, err := os.ReadFile(a.file())
 	if err == nil {
-		err = json.Unmarshal(content, &savedIndex{Vectors: a.indexed, Dimension: &a.dimension})
+		err = json.Unmarshal(content, &savedIndex{Vectors: a.indexed, Dimension: &a.dimension, Edges: &a.config.Edges})
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
@@ -98,7 +106,7 @@ func (a *Agent) save() error {
 	}
 	a.unsaved = false
 	count := map[string]int{"index_count": len(a.indexed)}
-	content, err := json.Marshal(savedIndex{NGT: count, Vectors: a.indexed, Dimension: &a.dimension})
+	content, err := json.Marshal(savedIndex{NGT: count, Vectors: a.indexed, Dimension: &a.dimension, Edges: &a.config.Edges})
 	if err = errors.Join(err, os.MkdirAll(filepath.Dir(a.file()), 0o755), os.WriteFile(a.file()+".new", content, 0o644)); err != nil {
 		return status.Error(codes.Internal, err.Error())
 	}
@@ -152,7 +160,8 @@ func (a *Agent) Answer(_ context.Context, method string, request []byte) (answer
 	case "IndexInfo":
 		return one(encodeCount(valdclient.Count{Stored: int64(len(a.indexed)), Uncommitted: int64(len(a.inserts) + len(a.removals))})), nil
 	case "IndexProperty":
-		return one(ofAgent(a.name, integer(1, a.dimension), text(3, a.config.ObjectType), text(4, a.config.reportedDistance()))), nil
+		return one(ofAgent(a.name, integer(1, a.dimension), text(3, a.config.ObjectType), text(4, a.config.reportedDistance()),
+			integer(21, a.config.Creation), integer(22, a.config.Search))), nil
 	case "CreateIndex":
 		return one(), a.index()
 	case "SaveIndex":

@@ -256,6 +256,12 @@ spec:
           containerName: chroma
           divisor: "1"
           resource: limits.memory
+    - name: CHROMA_NODE_STORAGE
+      valueFrom:
+        resourceFieldRef:
+          containerName: watch
+          divisor: "1"
+          resource: limits.ephemeral-storage
     image: ghcr.io/function-chroma/function-chroma:v0.1.0
     imagePullPolicy: IfNotPresent
     name: watch
@@ -333,6 +339,12 @@ spec:
           containerName: chroma
           divisor: "1"
           resource: limits.memory
+    - name: CHROMA_NODE_STORAGE
+      valueFrom:
+        resourceFieldRef:
+          containerName: watch
+          divisor: "1"
+          resource: limits.ephemeral-storage
     - name: CHROMA_NEEDS_DATA
       valueFrom:
         fieldRef:

@@ -618,6 +618,12 @@ spec:
           containerName: chroma
           divisor: "1"
           resource: limits.memory
+    - name: CHROMA_NODE_STORAGE
+      valueFrom:
+        resourceFieldRef:
+          containerName: watch
+          divisor: "1"
+          resource: limits.ephemeral-storage
     - name: POD_UID
       valueFrom:
         fieldRef:
@@ -753,6 +759,12 @@ spec:
           containerName: chroma
           divisor: "1"
           resource: limits.memory
+    - name: CHROMA_NODE_STORAGE
+      valueFrom:
+        resourceFieldRef:
+          containerName: watch
+          divisor: "1"
+          resource: limits.ephemeral-storage
     - name: CHROMA_NEEDS_DATA
       valueFrom:
         fieldRef:

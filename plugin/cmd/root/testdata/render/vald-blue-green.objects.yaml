@@ -1,8 +1,67 @@
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: access-blue
+  labels:
+    crossplane.io/composite: blue
+    vald.vdaas.org/managed-resource: NetworkPolicy
+    vald.vdaas.org/operator-release: blue
+  name: access-vald-blue
+  namespace: vald
+spec:
+  ingress:
+  - from:
+    - podSelector: {}
+  podSelector:
+    matchExpressions:
+    - key: app
+      operator: In
+      values:
+      - vald-agent
+      - vald-discoverer
+      - vald-manager-index
+    matchLabels:
+      app.kubernetes.io/instance: vald-blue
+      app.kubernetes.io/name: vald
+  policyTypes:
+  - Ingress
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: access-green
+  labels:
+    crossplane.io/composite: green
+    vald.vdaas.org/managed-resource: NetworkPolicy
+    vald.vdaas.org/operator-release: green
+  name: access-vald-green
+  namespace: vald
+spec:
+  ingress:
+  - from:
+    - podSelector: {}
+  podSelector:
+    matchExpressions:
+    - key: app
+      operator: In
+      values:
+      - vald-agent
+      - vald-discoverer
+      - vald-manager-index
+    matchLabels:
+      app.kubernetes.io/instance: vald-green
+      app.kubernetes.io/name: vald
+  policyTypes:
+  - Ingress
+---
 apiVersion: vald.vdaas.org/v1
 kind: ValdRelease
 metadata:
   annotations:
     crossplane.io/composition-resource-name: valdrelease-blue
+    vald.vdaas.org/defaults: Safe
   labels:
     app.kubernetes.io/managed-by: vald.vdaas.org
     crossplane.io/composite: blue
@@ -30,14 +89,14 @@ spec:
       auto_index_duration_limit: -1h
       auto_save_index_duration: -1h
       bulk_insert_chunk_size: 10
-      creation_edge_size: 20
+      creation_edge_size: 50
       dimension: 768
       distance_type: l2
       enable_copy_on_write: true
       enable_in_memory_mode: false
       index_path: /var/ngt/index
       object_type: float
-      search_edge_size: 50
+      search_edge_size: 100
     nodeSelector:
       namespace: vald
       type: agent
@@ -45,7 +104,7 @@ spec:
       accessMode: ReadWriteOnce
       enabled: true
       size: 25Gi
-      storageClass: standard
+      storageClass: ""
     podManagementPolicy: Parallel
     resources:
       limits:
@@ -74,7 +133,7 @@ spec:
       whenUnsatisfiable: DoNotSchedule
   defaults:
     image:
-      tag: nightly
+      tag: v1.8.1
     logging:
       format: raw
       level: warn
@@ -96,12 +155,12 @@ spec:
     time_zone: Asia/Tokyo
   discoverer:
     clusterRole:
-      name: vald
+      enabled: false
+      name: function-chroma:vald-discoverer
     clusterRoleBinding:
-      name: vald
+      name: function-chroma:vald-discoverer:vald
     discoverer:
       discovery_duration: 200ms
-    externalTrafficPolicy: Local
     image:
       pullPolicy: IfNotPresent
     kind: DaemonSet
@@ -122,7 +181,7 @@ spec:
     rollingUpdate:
       maxSurge: 30%
       maxUnavailable: 0%
-    serviceType: NodePort
+    serviceType: ClusterIP
     tolerations:
     - effect: NoSchedule
       key: namespace
@@ -173,7 +232,7 @@ spec:
       rollingUpdate:
         maxSurge: 25%
         maxUnavailable: 10%
-      serviceType: NodePort
+      serviceType: ClusterIP
       tolerations:
       - effect: NoSchedule
         key: namespace
@@ -198,10 +257,11 @@ spec:
       image:
         pullPolicy: IfNotPresent
       indexer:
-        auto_index_check_duration: 1m
+        auto_index_check_duration: 20s
         auto_index_duration_limit: 1h
-        auto_save_index_duration_limit: 10m
-        auto_save_index_wait_duration: 10m
+        auto_index_length: 1
+        auto_save_index_duration_limit: 1m
+        auto_save_index_wait_duration: 1m
         concurrency: 1
       logging:
         format: raw
@@ -241,6 +301,7 @@ kind: ValdRelease
 metadata:
   annotations:
     crossplane.io/composition-resource-name: valdrelease-green
+    vald.vdaas.org/defaults: Safe
   labels:
     app.kubernetes.io/managed-by: vald.vdaas.org
     crossplane.io/composite: green
@@ -268,14 +329,14 @@ spec:
       auto_index_duration_limit: -1h
       auto_save_index_duration: -1h
       bulk_insert_chunk_size: 10
-      creation_edge_size: 20
+      creation_edge_size: 50
       dimension: 768
       distance_type: l2
       enable_copy_on_write: true
       enable_in_memory_mode: false
       index_path: /var/ngt/index
       object_type: float
-      search_edge_size: 50
+      search_edge_size: 100
     nodeSelector:
       namespace: vald
       type: agent
@@ -283,7 +344,7 @@ spec:
       accessMode: ReadWriteOnce
       enabled: true
       size: 25Gi
-      storageClass: standard
+      storageClass: ""
     podManagementPolicy: Parallel
     resources:
       limits:
@@ -312,7 +373,7 @@ spec:
       whenUnsatisfiable: DoNotSchedule
   defaults:
     image:
-      tag: nightly
+      tag: v1.8.1
     logging:
       format: raw
       level: warn
@@ -334,12 +395,12 @@ spec:
     time_zone: Asia/Tokyo
   discoverer:
     clusterRole:
-      name: vald
+      enabled: false
+      name: function-chroma:vald-discoverer
     clusterRoleBinding:
-      name: vald
+      name: function-chroma:vald-discoverer:vald
     discoverer:
       discovery_duration: 200ms
-    externalTrafficPolicy: Local
     image:
       pullPolicy: IfNotPresent
     kind: DaemonSet
@@ -360,7 +421,7 @@ spec:
     rollingUpdate:
       maxSurge: 30%
       maxUnavailable: 0%
-    serviceType: NodePort
+    serviceType: ClusterIP
     tolerations:
     - effect: NoSchedule
       key: namespace
@@ -411,7 +472,7 @@ spec:
       rollingUpdate:
         maxSurge: 25%
         maxUnavailable: 10%
-      serviceType: NodePort
+      serviceType: ClusterIP
       tolerations:
       - effect: NoSchedule
         key: namespace
@@ -436,10 +497,11 @@ spec:
       image:
         pullPolicy: IfNotPresent
       indexer:
-        auto_index_check_duration: 1m
+        auto_index_check_duration: 20s
         auto_index_duration_limit: 1h
-        auto_save_index_duration_limit: 10m
-        auto_save_index_wait_duration: 10m
+        auto_index_length: 1
+        auto_save_index_duration_limit: 1m
+        auto_save_index_wait_duration: 1m
         concurrency: 1
       logging:
         format: raw

@@ -1,8 +1,96 @@
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: access-osaka
+  labels:
+    crossplane.io/composite: search
+    vald.vdaas.org/managed-resource: NetworkPolicy
+    vald.vdaas.org/operator-release: search
+  name: access-vald-osaka
+  namespace: vald
+spec:
+  ingress:
+  - from:
+    - podSelector: {}
+  podSelector:
+    matchExpressions:
+    - key: app
+      operator: In
+      values:
+      - vald-agent
+      - vald-discoverer
+      - vald-lb-gateway
+    matchLabels:
+      app.kubernetes.io/instance: vald-osaka
+      app.kubernetes.io/name: vald
+  policyTypes:
+  - Ingress
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: access-taiwan
+  labels:
+    crossplane.io/composite: search
+    vald.vdaas.org/managed-resource: NetworkPolicy
+    vald.vdaas.org/operator-release: search
+  name: access-vald-taiwan
+  namespace: vald
+spec:
+  ingress:
+  - from:
+    - podSelector: {}
+  podSelector:
+    matchExpressions:
+    - key: app
+      operator: In
+      values:
+      - vald-agent
+      - vald-discoverer
+      - vald-lb-gateway
+    matchLabels:
+      app.kubernetes.io/instance: vald-taiwan
+      app.kubernetes.io/name: vald
+  policyTypes:
+  - Ingress
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: access-tokyo
+  labels:
+    crossplane.io/composite: search
+    vald.vdaas.org/managed-resource: NetworkPolicy
+    vald.vdaas.org/operator-release: search
+  name: access-vald-tokyo
+  namespace: vald
+spec:
+  ingress:
+  - from:
+    - podSelector: {}
+  podSelector:
+    matchExpressions:
+    - key: app
+      operator: In
+      values:
+      - vald-agent
+      - vald-discoverer
+      - vald-lb-gateway
+    matchLabels:
+      app.kubernetes.io/instance: vald-tokyo
+      app.kubernetes.io/name: vald
+  policyTypes:
+  - Ingress
+---
 apiVersion: vald.vdaas.org/v1
 kind: ValdRelease
 metadata:
   annotations:
     crossplane.io/composition-resource-name: valdrelease-osaka
+    vald.vdaas.org/defaults: Safe
   labels:
     app.kubernetes.io/managed-by: vald.vdaas.org
     crossplane.io/composite: search
@@ -30,14 +118,14 @@ spec:
       auto_index_duration_limit: -1h
       auto_save_index_duration: -1h
       bulk_insert_chunk_size: 10
-      creation_edge_size: 20
+      creation_edge_size: 50
       dimension: 768
       distance_type: cos
       enable_copy_on_write: true
       enable_in_memory_mode: false
       index_path: /var/ngt/index
       object_type: float
-      search_edge_size: 50
+      search_edge_size: 100
     nodeSelector:
       namespace: vald
       type: agent
@@ -45,7 +133,7 @@ spec:
       accessMode: ReadWriteOnce
       enabled: true
       size: 44Gi
-      storageClass: standard
+      storageClass: ""
     podManagementPolicy: Parallel
     resources:
       limits:
@@ -74,7 +162,7 @@ spec:
       whenUnsatisfiable: DoNotSchedule
   defaults:
     image:
-      tag: nightly
+      tag: v1.8.1
     logging:
       format: raw
       level: warn
@@ -96,9 +184,10 @@ spec:
     time_zone: Asia/Tokyo
   discoverer:
     clusterRole:
-      name: vald
+      enabled: false
+      name: function-chroma:vald-discoverer
     clusterRoleBinding:
-      name: vald
+      name: function-chroma:vald-discoverer:vald
     discoverer:
       discovery_duration: 200ms
     image:
@@ -245,6 +334,7 @@ kind: ValdRelease
 metadata:
   annotations:
     crossplane.io/composition-resource-name: valdrelease-taiwan
+    vald.vdaas.org/defaults: Safe
   labels:
     app.kubernetes.io/managed-by: vald.vdaas.org
     crossplane.io/composite: search
@@ -272,14 +362,14 @@ spec:
       auto_index_duration_limit: -1h
       auto_save_index_duration: -1h
       bulk_insert_chunk_size: 10
-      creation_edge_size: 20
+      creation_edge_size: 50
       dimension: 768
       distance_type: cos
       enable_copy_on_write: true
       enable_in_memory_mode: false
       index_path: /var/ngt/index
       object_type: float
-      search_edge_size: 50
+      search_edge_size: 100
     nodeSelector:
       namespace: vald
       type: agent
@@ -287,7 +377,7 @@ spec:
       accessMode: ReadWriteOnce
       enabled: true
       size: 44Gi
-      storageClass: standard
+      storageClass: ""
     podManagementPolicy: Parallel
     resources:
       limits:
@@ -316,7 +406,7 @@ spec:
       whenUnsatisfiable: DoNotSchedule
   defaults:
     image:
-      tag: nightly
+      tag: v1.8.1
     logging:
       format: raw
       level: warn
@@ -338,9 +428,10 @@ spec:
     time_zone: Asia/Tokyo
   discoverer:
     clusterRole:
-      name: vald
+      enabled: false
+      name: function-chroma:vald-discoverer
     clusterRoleBinding:
-      name: vald
+      name: function-chroma:vald-discoverer:vald
     discoverer:
       discovery_duration: 200ms
     image:
@@ -487,6 +578,7 @@ kind: ValdRelease
 metadata:
   annotations:
     crossplane.io/composition-resource-name: valdrelease-tokyo
+    vald.vdaas.org/defaults: Safe
   labels:
     app.kubernetes.io/managed-by: vald.vdaas.org
     crossplane.io/composite: search
@@ -514,14 +606,14 @@ spec:
       auto_index_duration_limit: -1h
       auto_save_index_duration: -1h
       bulk_insert_chunk_size: 10
-      creation_edge_size: 20
+      creation_edge_size: 50
       dimension: 768
       distance_type: cos
       enable_copy_on_write: true
       enable_in_memory_mode: false
       index_path: /var/ngt/index
       object_type: float
-      search_edge_size: 50
+      search_edge_size: 100
     nodeSelector:
       namespace: vald
       type: agent
@@ -529,7 +621,7 @@ spec:
       accessMode: ReadWriteOnce
       enabled: true
       size: 44Gi
-      storageClass: standard
+      storageClass: ""
     podManagementPolicy: Parallel
     resources:
       limits:
@@ -558,7 +650,7 @@ spec:
       whenUnsatisfiable: DoNotSchedule
   defaults:
     image:
-      tag: nightly
+      tag: v1.8.1
     logging:
       format: raw
       level: warn
@@ -580,9 +672,10 @@ spec:
     time_zone: Asia/Tokyo
   discoverer:
     clusterRole:
-      name: vald
+      enabled: false
+      name: function-chroma:vald-discoverer
     clusterRoleBinding:
-      name: vald
+      name: function-chroma:vald-discoverer:vald
     discoverer:
       discovery_duration: 200ms
     image:

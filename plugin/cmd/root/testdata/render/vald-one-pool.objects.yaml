@@ -1,8 +1,39 @@
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: access-kind
+  labels:
+    crossplane.io/composite: small
+    vald.vdaas.org/managed-resource: NetworkPolicy
+    vald.vdaas.org/operator-release: small
+  name: access-vald-kind
+  namespace: vald
+spec:
+  ingress:
+  - from:
+    - podSelector: {}
+  podSelector:
+    matchExpressions:
+    - key: app
+      operator: In
+      values:
+      - vald-agent
+      - vald-discoverer
+      - vald-lb-gateway
+      - vald-manager-index
+    matchLabels:
+      app.kubernetes.io/instance: vald-kind
+      app.kubernetes.io/name: vald
+  policyTypes:
+  - Ingress
+---
 apiVersion: vald.vdaas.org/v1
 kind: ValdRelease
 metadata:
   annotations:
     crossplane.io/composition-resource-name: valdrelease-kind
+    vald.vdaas.org/defaults: Safe
   labels:
     app.kubernetes.io/managed-by: vald.vdaas.org
     crossplane.io/composite: small
@@ -30,14 +61,14 @@ spec:
       auto_index_duration_limit: -1h
       auto_save_index_duration: -1h
       bulk_insert_chunk_size: 10
-      creation_edge_size: 20
+      creation_edge_size: 50
       dimension: 3
       distance_type: l2
       enable_copy_on_write: true
       enable_in_memory_mode: false
       index_path: /var/ngt/index
       object_type: float
-      search_edge_size: 50
+      search_edge_size: 100
     nodeSelector:
       namespace: vald
       type: general
@@ -96,9 +127,10 @@ spec:
     time_zone: Asia/Tokyo
   discoverer:
     clusterRole:
-      name: vald
+      enabled: false
+      name: function-chroma:vald-discoverer
     clusterRoleBinding:
-      name: vald
+      name: function-chroma:vald-discoverer:vald
     discoverer:
       discovery_duration: 200ms
     image:

@@ -1,8 +1,39 @@
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: access-tuned
+  labels:
+    crossplane.io/composite: tuned
+    vald.vdaas.org/managed-resource: NetworkPolicy
+    vald.vdaas.org/operator-release: tuned
+  name: access-vald-tuned
+  namespace: vald
+spec:
+  ingress:
+  - from:
+    - podSelector: {}
+  podSelector:
+    matchExpressions:
+    - key: app
+      operator: In
+      values:
+      - vald-agent
+      - vald-discoverer
+      - vald-lb-gateway
+      - vald-manager-index
+    matchLabels:
+      app.kubernetes.io/instance: vald-tuned
+      app.kubernetes.io/name: vald
+  policyTypes:
+  - Ingress
+---
 apiVersion: vald.vdaas.org/v1
 kind: ValdRelease
 metadata:
   annotations:
     crossplane.io/composition-resource-name: valdrelease-tuned
+    vald.vdaas.org/defaults: Safe
   labels:
     app.kubernetes.io/managed-by: vald.vdaas.org
     crossplane.io/composite: tuned
@@ -31,14 +62,14 @@ spec:
       auto_index_duration_limit: -1h
       auto_save_index_duration: -1h
       bulk_insert_chunk_size: 100
-      creation_edge_size: 20
+      creation_edge_size: 50
       dimension: 768
       distance_type: l2
       enable_copy_on_write: true
       enable_in_memory_mode: false
       index_path: /var/ngt/index
       object_type: float
-      search_edge_size: 50
+      search_edge_size: 100
     nodeSelector:
       kubernetes.io/arch: amd64
       namespace: vald
@@ -47,7 +78,7 @@ spec:
       accessMode: ReadWriteOnce
       enabled: true
       size: 25Gi
-      storageClass: standard
+      storageClass: ""
     podManagementPolicy: Parallel
     resources:
       limits:
@@ -92,12 +123,12 @@ spec:
     time_zone: UTC
   discoverer:
     clusterRole:
-      name: vald
+      enabled: false
+      name: function-chroma:vald-discoverer
     clusterRoleBinding:
-      name: vald
+      name: function-chroma:vald-discoverer:vald
     discoverer:
       discovery_duration: 200ms
-    externalTrafficPolicy: Local
     image:
       pullPolicy: IfNotPresent
     kind: DaemonSet
@@ -118,7 +149,7 @@ spec:
     rollingUpdate:
       maxSurge: 30%
       maxUnavailable: 0%
-    serviceType: NodePort
+    serviceType: ClusterIP
     tolerations:
     - effect: NoSchedule
       key: namespace
@@ -168,7 +199,7 @@ spec:
       rollingUpdate:
         maxSurge: 25%
         maxUnavailable: 10%
-      serviceType: NodePort
+      serviceType: ClusterIP
       tolerations:
       - effect: NoSchedule
         key: namespace
@@ -193,10 +224,11 @@ spec:
       image:
         pullPolicy: IfNotPresent
       indexer:
-        auto_index_check_duration: 1m
+        auto_index_check_duration: 20s
         auto_index_duration_limit: 1h
-        auto_save_index_duration_limit: 10m
-        auto_save_index_wait_duration: 10m
+        auto_index_length: 1
+        auto_save_index_duration_limit: 1m
+        auto_save_index_wait_duration: 1m
         concurrency: 1
       logging:
         format: raw

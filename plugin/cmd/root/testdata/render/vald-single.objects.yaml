@@ -47,7 +47,7 @@ spec:
             - --namespace=vald
             - --name=vald:my-vor
             - --product=vald
-            - --image=vdaas/vald-agent-ngt:nightly
+            - --image=vdaas/vald-agent-ngt:v1.8.1
             - --keep=daily=7
             - --keep=weekly=4
             command:
@@ -108,15 +108,45 @@ spec:
   schedule: 0 3 * * *
   startingDeadlineSeconds: 86400
 ---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: access-shop
+  labels:
+    crossplane.io/composite: my-vor
+    vald.vdaas.org/managed-resource: NetworkPolicy
+    vald.vdaas.org/operator-release: my-vor
+  name: access-vald-shop
+  namespace: vald
+spec:
+  ingress:
+  - from:
+    - podSelector: {}
+  podSelector:
+    matchExpressions:
+    - key: app
+      operator: In
+      values:
+      - vald-agent
+      - vald-discoverer
+      - vald-manager-index
+    matchLabels:
+      app.kubernetes.io/instance: vald-shop
+      app.kubernetes.io/name: vald
+  policyTypes:
+  - Ingress
+---
 apiVersion: vald.vdaas.org/v1
 kind: ValdRelease
 metadata:
   annotations:
     crossplane.io/composition-resource-name: valdrelease-shop
+    vald.vdaas.org/defaults: Safe
   labels:
     app.kubernetes.io/managed-by: vald.vdaas.org
     crossplane.io/composite: my-vor
-    managed-generation: "4"
+    managed-generation: "3"
     role: production
     type: on-premises
     vald.vdaas.org/managed-resource: ValdRelease
@@ -140,14 +170,14 @@ spec:
       auto_index_duration_limit: -1h
       auto_save_index_duration: -1h
       bulk_insert_chunk_size: 10
-      creation_edge_size: 20
+      creation_edge_size: 50
       dimension: 384
       distance_type: cos
       enable_copy_on_write: true
       enable_in_memory_mode: false
       index_path: /var/ngt/index
       object_type: float
-      search_edge_size: 50
+      search_edge_size: 100
     nodeSelector:
       namespace: vald
       type: agent
@@ -194,7 +224,7 @@ spec:
         dial_option:
           backoff_max_delay: 5s
     image:
-      tag: nightly
+      tag: v1.8.1
     logging:
       format: raw
       level: info
@@ -216,9 +246,10 @@ spec:
     time_zone: Asia/Tokyo
   discoverer:
     clusterRole:
-      name: vald
+      enabled: false
+      name: function-chroma:vald-discoverer
     clusterRoleBinding:
-      name: vald
+      name: function-chroma:vald-discoverer:vald
     discoverer:
       discovery_duration: 200ms
     image:
@@ -315,11 +346,11 @@ spec:
       image:
         pullPolicy: IfNotPresent
       indexer:
-        auto_index_check_duration: 1m
+        auto_index_check_duration: 20s
         auto_index_duration_limit: 1h
         auto_index_length: 1
-        auto_save_index_duration_limit: 10m
-        auto_save_index_wait_duration: 10m
+        auto_save_index_duration_limit: 1m
+        auto_save_index_wait_duration: 1m
         concurrency: 1
       logging:
         format: raw

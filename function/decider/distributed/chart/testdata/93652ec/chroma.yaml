@@ -8,6 +8,7 @@ spec:
   mode: distributed
   distributed:
     version: 93652ec0869489b803fe1682427fc02bd47bec14
+    profile: Chart
     postgres:
       host: db.example.com
       database: "1e3"
