@@ -1,6 +1,7 @@
 package docs
 
 import (
+	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -51,5 +52,37 @@ func TestLinksLeadToHeadings(t *testing.T) {
 	}
 	if checked == 0 {
 		t.Error("no link was found")
+	}
+}
+
+// TestGuidesOfSingleNodeNameNoOtherSystem keeps the common pages short. The other systems have pages of their own.
+func TestGuidesOfSingleNodeNameNoOtherSystem(t *testing.T) {
+	other := regexp.MustCompile(`\bValds?\b|(?i:distributed chroma)`)
+	for name := range strings.FieldsSeq("access backup capacity copy gitops monitoring operate platforms restore tenants troubleshooting") {
+		text, err := os.ReadFile(filepath.Join("guides", name+".md"))
+		if found := other.Find(text); err != nil || found != nil {
+			t.Errorf("guides/%s.md names %q: %v", name, found, err)
+		}
+	}
+}
+
+// TestCodeNamesPagesThatExist covers the addresses in messages, alerts, examples and comments.
+func TestCodeNamesPagesThatExist(t *testing.T) {
+	root, page := os.DirFS(".."), regexp.MustCompile(`docs/(start|guides|concepts|reference|development)/[\w-]+\.md`)
+	for _, folder := range []string{"agent", "apis", "examples", "function", "internal", "package", "plugin"} {
+		if err := fs.WalkDir(root, folder, func(name string, entry fs.DirEntry, err error) error {
+			if err != nil || entry.IsDir() {
+				return err
+			}
+			text, err := fs.ReadFile(root, name)
+			for _, named := range page.FindAll(text, -1) {
+				if _, missing := fs.Stat(root, string(named)); missing != nil {
+					t.Errorf("%s: %v", name, missing)
+				}
+			}
+			return err
+		}); err != nil {
+			t.Fatal(err)
+		}
 	}
 }

@@ -26,9 +26,9 @@ func New(f factory.Factory) *cobra.Command {
 	return &cobra.Command{
 		Use:   "explain REASON | CONDITION | ALERT | NAME | vor/NAME",
 		Short: "Explain a problem, a reason or an alert, and how to fix it",
-		Long: `Explain a reason of a condition or an event, or an alert, and how to fix it. If you name a condition type, the command lists its reasons. If
-you name an object, it explains all conditions of the object. For an HTTP status or a field, it says what it means, and where to read more.
-Only the name of an object needs a connection to the cluster.`,
+		Long: `Explain a reason of a condition or an event, or an alert, and how to fix it. A reason also has the rare limits of our guarantees.
+If you name a condition type, the command lists its reasons. If you name an object, it explains all conditions of the object.
+For an HTTP status or a field, it says what it means, and where to read more. Only the name of an object needs a connection to the cluster.`,
 		Example: `  # A reason
   kubectl chroma explain DowngradeChangesFormat
 
@@ -72,6 +72,8 @@ type explanation struct {
 	condition, message string
 	// isPlain says that the message is only the first sentence of the meaning.
 	isPlain bool
+	// holds says that the condition of an object is True.
+	holds bool
 	// reasons that the explained condition type can have.
 	reasons []string
 	// topic is the explained status code or field.
@@ -183,7 +185,9 @@ func conditionsOf(view *live.View) ([]explanation, error) {
 		if entry.Message == "" {
 			continue
 		}
-		one := explanation{reason: string(entry.Reason), condition: condition.Type, message: condition.Message, meaning: entry.Background}
+		one := explanation{
+			reason: string(entry.Reason), condition: condition.Type, message: condition.Message, meaning: entry.Background, holds: condition.Status == "True",
+		}
 		if entry.Level != finding.Good {
 			var parts finding.Parts
 			parts, one.nextSteps = status.Describe(view, condition)
@@ -213,19 +217,31 @@ func grouped(all []explanation, one explanation) []explanation {
 }
 
 func print(f factory.Factory, found []explanation) error {
+	limits, err := Limits()
+	if err != nil {
+		return err
+	}
 	palette, text := f.Palette(), ""
+	isGood := func(one explanation) bool { return finding.Lookup(finding.Reason(one.reason)).Level == finding.Good }
+	isWell := slices.ContainsFunc(found, func(one explanation) bool { return one.holds && one.condition == string(finding.ServerReady) }) &&
+		!slices.ContainsFunc(found, func(one explanation) bool { return !isGood(one) })
+	if isWell {
+		text = "Nothing is wrong.\n"
+	}
 	var good []string
 	found = slices.DeleteFunc(found, func(one explanation) bool {
-		if !one.isPlain || finding.Lookup(finding.Reason(one.reason)).Level != finding.Good {
+		if !isGood(one) || !one.isPlain && !(isWell && one.holds) {
 			return false
 		}
-		good = append(good, one.reason)
+		if !slices.Contains(good, one.reason) {
+			good = append(good, one.reason)
+		}
 		return true
 	})
 	for i, one := range found {
 		// A reason that several conditions have is explained once.
 		if i == 0 || found[i-1].reason != one.reason {
-			if i > 0 {
+			if text != "" {
 				text += "\n"
 			}
 			text += palette.Strong(cmp.Or(one.reason, one.condition, one.topic)) + "\n" + palette.Fields("Conditions", strings.Join(one.conditions, ", "))
@@ -241,11 +257,14 @@ func print(f factory.Factory, found []explanation) error {
 			text += palette.Fields("Fix", "Nothing needs to be done.")
 		}
 		text += palette.Steps(one.nextSteps, terminal.DefaultWidth)
+		if one.condition == "" { // The conditions of an object would be lost among the limits.
+			text += listOfLimits(palette, limits[finding.Reason(one.reason)])
+		}
 	}
 	if len(good) > 0 {
 		text = strings.TrimPrefix(text+"\nGood: "+strings.Join(good, ", ")+"\n", "\n")
 	}
-	_, err := fmt.Fprint(f.Streams.Out, text)
+	_, err = fmt.Fprint(f.Streams.Out, text)
 	return err
 }
 

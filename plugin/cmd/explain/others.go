@@ -9,7 +9,7 @@ import (
 )
 
 // others are the names that users meet, but that the function does not write.
-func others() []finding.Entry { return slices.Concat(ofCrossplane(), ofKubelet(), faults(), alerts()) }
+func others() []finding.Entry { return slices.Concat(ofCrossplane(), ofKubelet(), faults(), Alerts()) }
 
 func entry(name, meaning string, fixes ...finding.Fix) finding.Entry {
 	return finding.Entry{Reason: finding.Reason(name), Message: meaning, Fixes: fixes}
@@ -50,13 +50,14 @@ func faults() (entries []finding.Entry) {
 // ofKubelet are the reasons of its events.
 func ofKubelet() []finding.Entry {
 	return []finding.Entry{
-		entry("BackOff", "Kubernetes waits before it starts a container again. That is normal for the container report, which restarts for each report.",
+		entry("BackOff", "Kubernetes waits before it starts a container again. "+
+			"That is normal for the containers report and announce, which restart for each report.",
 			do("For another container, to see the cause", "kubectl chroma status NAME -n NAMESPACE")),
 	}
 }
 
-// alerts of examples/monitoring/alerts.yaml.
-func alerts() []finding.Entry {
+// Alerts of examples/monitoring/alerts.yaml. Their runbook, docs/reference/alerts.md, is generated from these entries.
+func Alerts() []finding.Entry {
 	cause := do("To see the cause and its fix", "kubectl chroma explain NAME -n NAMESPACE")
 	ofVald := do("To see the cause and its fix", "kubectl chroma status vor/NAME -n NAMESPACE")
 	const overdue = "For 15 minutes, the last backup has been failed, incomplete or an hour late."
@@ -67,24 +68,25 @@ func alerts() []finding.Entry {
 			"The gateway has given up requests: the server was away for too long, the gateway was full, or the server crashed during a write.",
 			do("To see why the server was away", "kubectl chroma status NAME -n NAMESPACE --verbose"),
 			do("To raise spec.gateway.holdTimeout or spec.gateway.replicas", "kubectl edit chroma NAME -n NAMESPACE")),
-		entry("ChromaDataDamaged", "The agent has found damaged or missing data.", cause),
+		entry("ChromaDataDamaged", "The agent has found damaged or missing data. The alert also fires while the function restores an emptied volume.", cause),
 		entry("ChromaServerStalled", "For 5 minutes, the server has not applied its write-ahead log, has hung, or has run with an index that may be torn.", cause),
 		entry("ChromaWritesRefused", "For 2 minutes, the agent has refused all writes: the disk is full or fails, or the server hangs.", cause),
 		entry("ChromaVolumeFull", "The volume is full, so the server refuses additions and updates. Reads, deletions and backups go on.", cause),
 		entry("ChromaCannotGrow", "For 10 minutes, the server has needed more space or memory, but has reached its ceiling or cannot grow.", cause),
 		entry("ChromaOutOfMemory", "Within the last hour, the server ran out of memory and was killed. Its limit has not grown since.", cause),
-		entry("ChromaVolumeAlmostFull", "The volume is almost full. At 80 %, the agent shortens the history. "+
-			"When a tenth of the volume is left, or at most 4 GiB, the server refuses additions.",
+		entry("ChromaVolumeAlmostFull", "The data uses more than 80 % of the volume, or all files use more than 90 %. The agent now shortens the history. "+
+			"The server refuses additions when a tenth of the volume is left, or 4 GiB if that is less.",
 			do("To raise spec.storage.size or spec.storage.maxSize", "kubectl edit chroma NAME -n NAMESPACE"),
 			do("To free space, which ends the history", "kubectl chroma compact NAME -n NAMESPACE")),
 		entry("ChromaMemoryLimitTooLow",
-			"All indexes together need more than 80 % of the memory limit. The server loads an index at its first query, which can then kill it.",
+			"All indexes together need more than 80 % of the memory limit. The server loads an index at its first query, which can then kill it. "+
+				"If status says that deleted collections hold much of the memory, a restart is enough. Without a limit, this alert never fires.",
 			do("To raise spec.resources.limits.memory or spec.maxMemory", "kubectl edit chroma NAME -n NAMESPACE")),
 		entry("ChromaBackupOverdue", overdue, cause, do("To start a backup after that", "kubectl chroma backup create NAME -n NAMESPACE --wait")),
 		entry("ChromaContinuousBackupDelayed",
 			"For 5 minutes, the continuous backup has not run, or was more than a minute and three intervals behind.", cause),
 		entry("ChromaBackupShrank",
-			"A backup has less than half the records of the one before, or an agent of Vald has lost its index.", cause),
+			"A backup has less than half the records of the one before, or an agent of Vald has lost its index. The larger backup stays for a week.", cause),
 		entry("ChromaRestoreNeedsAttention",
 			"The restore of a Chroma or a Vald is blocked or incomplete, or has held the backups for 6 hours.", cause),
 		entry("ChromaUpgradeBlocked", "The function refuses a change of the spec. The running server continues.", cause),
