@@ -64,6 +64,10 @@ func (s *Store) findAgents(ctx context.Context) *fleet {
 	if len(found.gaps) == 0 && known > len(found.agents) {
 		found.gaps = append(found.gaps, fmt.Sprintf("%d of the %d agents that the gateway knows", known-len(found.agents), known))
 	}
+	// A gateway lists the agents in any order. Messages name them by their ordinals, so agent-2 comes before agent-10.
+	slices.SortFunc(found.agents, func(a, b agent) int {
+		return cmp.Or(cmp.Compare(len(a.name), len(b.name)), cmp.Compare(a.name, b.name))
+	})
 	return found
 }
 
