@@ -10,8 +10,11 @@ import (
 func (c *checker) health(v *live.View) {
 	before := len(c.results)
 	server, data := live.ConditionOf(v.Reported(), string(finding.ServerReady)), live.ConditionOf(v.Reported(), string(finding.DataIntact))
+	restore := live.ConditionOf(v.Reported(), string(finding.DataRestored))
 	switch {
 	case server.Reason == string(finding.Hibernated):
+	case server.Reason == string(finding.RestoreFailed) && restore.Reason == string(finding.RestoreBlocked):
+		c.addf(server.Type, failed, "%s: the server starts only after the restore", server.Reason) // The line of the restore has the error.
 	case finding.ServerReady.Fails(server.Status, finding.Reason(server.Reason)):
 		c.addf(server.Type, failed, "%s: %s", server.Reason, server.Message)
 	case v.PodError == nil && !live.IsServing(v.Pod):

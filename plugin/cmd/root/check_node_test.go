@@ -24,6 +24,15 @@ func TestCheckFailsDuringNodeLost(t *testing.T) {
 	}
 }
 
+func TestCheckPrintsErrorOfRestoreOnce(t *testing.T) {
+	server := fixture.Serve(t, fixture.Load(t, "restore-blocked")...)
+	server.Fault = (&world{}).fault
+	got := fixture.Run(t, server, "", "check", "demo", "-o", "json")
+	if got.Code != exit.Unhealthy || strings.Count(got.Out, "wrong password") != 1 || !strings.Contains(got.Out, "RestoreFailed") {
+		t.Errorf("want a failed server, and the error once, got:\n%s", got)
+	}
+}
+
 func TestCheckAdvisesNoLogOnLostNode(t *testing.T) {
 	skip.Below(t, level.Merge)
 	const (
