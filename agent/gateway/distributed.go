@@ -1,6 +1,7 @@
 package gateway
 
 import (
+	"bytes"
 	"encoding/json"
 	"net/http"
 	"slices"
@@ -35,6 +36,12 @@ func lacksComponent(e *exchange, response *http.Response) bool {
 		return response.StatusCode == http.StatusServiceUnavailable || isUnconnected(answer.Message)
 	}
 	return appendsOnce(proxy.OperationOf(e.request)) && isUnconnected(answer.Message)
+}
+
+// isHungRead says whether the frontend has given up on a query service, which it reports with the status 400. A read hangs there if
+// the log stops while it runs. Chroma says the same about a read that is too slow, so it gets only one more attempt.
+func isHungRead(e *exchange, response *http.Response) bool {
+	return response.StatusCode == http.StatusBadRequest && e.repeatable() && bytes.Contains(buffer.PeekError(response), []byte("TimeoutExpired"))
 }
 
 // appendsOnce says whether the only change of an operation to records is one call to the log, as its last step.

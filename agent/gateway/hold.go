@@ -69,7 +69,7 @@ func (h *holder) RoundTrip(request *http.Request) (response *http.Response, err 
 
 // deliver a request as soon as the server is there.
 func (h *holder) deliver(e *exchange) (*http.Response, error) {
-	for lost := 0; ; time.Sleep(untilNextAttempt) {
+	for lost, hasHung := 0, false; ; time.Sleep(untilNextAttempt) {
 		client, _ := proxy.ClientOf(e.request.Context())
 		turn := h.sending.Join(client)
 		if err := h.hold(e, turn); err != nil {
@@ -85,6 +85,10 @@ func (h *holder) deliver(e *exchange) (*http.Response, error) {
 			if err := h.await(e, untilComponentAttempt); err != nil {
 				return nil, err
 			}
+			continue
+		case result == answered && h.distributed && !hasHung && isHungRead(e, response):
+			_ = response.Body.Close()
+			hasHung, e.arrived = true, time.Now() // The log may still be away, and the minute in Chroma has used up the time to hold.
 			continue
 		case result == answered:
 			return response, nil

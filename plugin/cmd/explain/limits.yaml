@@ -249,6 +249,7 @@ GatewayAvailable:
 - Kubernetes moves no Pod back after a drain, so all replicas can end up on one Node. kubectl chroma check then prints a command that moves one.
 - Your own NetworkPolicies must let the gateway reach DNS, the server on port 8000, and the other gateway Pods on port 8004.
 - For a distributed Chroma, the gateway holds no requests while Postgres or the bucket is away.
+- A request can hang in a distributed Chroma if a Pod of the log stops at that moment. The gateway repeats a read after a minute. A write gets 502 after 90 seconds, and may be stored.
 
 ClientSecretsWritten:
 - If you add tokens to a running Chroma, the old server stays open until their Secret exists. The old frontends of a distributed Chroma stay open until it is ready again.
