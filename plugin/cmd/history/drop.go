@@ -2,7 +2,6 @@ package history
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/function-chroma/function-chroma/internal/finding"
@@ -17,7 +16,7 @@ import (
 func largestDrop(rows []report.Activity) (largest report.Activity, found bool) {
 	ofDatabases := map[collection]report.Activity{}
 	for _, row := range rows {
-		if row.Drop == "" || row.Deleted == 0 && !row.Forgotten || strings.HasPrefix(row.Collection, live.TestCollectionPrefix) {
+		if row.Drop == "" || row.Deleted == 0 && !row.Forgotten {
 			continue
 		}
 		if row.Drop == report.DropDatabase {

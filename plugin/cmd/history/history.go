@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -187,8 +188,10 @@ func (a agent) count(ctx context.Context, query route.Query) ([]report.Activity,
 	refusal, _ := errors.AsType[cluster.ServerError](err)
 	switch {
 	case err == nil:
-		// An earlier agent ignores the tenant.
-		return slices.DeleteFunc(rows, func(row report.Activity) bool { return query.Tenant != "" && row.Tenant != query.Tenant }), nil
+		// An earlier agent ignores the tenant. The command check writes and deletes a collection each time, which is no user's data.
+		return slices.DeleteFunc(rows, func(row report.Activity) bool {
+			return query.Tenant != "" && row.Tenant != query.Tenant || strings.HasPrefix(row.Collection, live.TestCollectionPrefix)
+		}), nil
 	case ctx.Err() != nil:
 		return nil, exit.Errorf(exit.Error, "interrupted")
 	case refusal.Code == http.StatusUnauthorized:

@@ -98,7 +98,8 @@ func TestHistory(t *testing.T) {
 		},
 		"DeletedDatabase": {
 			Reason: "One command brings back all its collections.", Args: args("--tenant", "acme"), Want: back + "--only-missing",
-			Fault: counting(mistake, dropped(10*time.Minute, "pages", 5, report.DropDatabase), dropped(10*time.Minute, "notes", 7, report.DropDatabase)),
+			Fault: counting(mistake, dropped(10*time.Minute, "pages", 5, report.DropDatabase), dropped(10*time.Minute, "notes", 7, report.DropDatabase),
+				dropped(time.Minute, "kubectl-chroma-check-1", 1, report.DropCollection)), // The golden file has no row for it.
 		},
 		"ForgottenCollection": {
 			Reason: "Only an earlier backup can have it.", Args: args("-o", "yaml"), Want: "kubectl chroma backup list",
