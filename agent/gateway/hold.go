@@ -88,7 +88,7 @@ func (h *holder) deliver(e *exchange) (*http.Response, error) {
 			continue
 		case result == answered && h.distributed && !hasHung && isHungRead(e, response):
 			_ = response.Body.Close()
-			hasHung, e.arrived = true, time.Now() // The log may still be away, and the minute in Chroma has used up the time to hold.
+			hasHung, e.arrived = true, time.Now() // The log may still be away, so the request gets a new holdTimeout.
 			continue
 		case result == answered:
 			return response, nil
