@@ -87,11 +87,14 @@ func TestFailedCheckKeepsRunningSystem(t *testing.T) {
 	c.spec()["frontend"] = map[string]any{"replicas": 3}
 	c.pass() // The PodDisruptionBudget comes first.
 	c.pass()
-	if !c.Last.Ready && len(c.Resources()) != objectsOfNewest+1 {
-		t.Errorf("the system runs on, got ready %t and %d objects", c.Last.Ready, len(c.Resources()))
+	if got := len(c.Resources()); got != objectsOfNewest+1 {
+		t.Errorf("the system runs on, got %d objects", got)
 	}
 	if got := c.replicas("deployment-rust-frontend-service"); got != 3 {
 		t.Errorf("and follows its spec, got %d replicas", got)
+	}
+	if got := c.condition(finding.ServerReady); c.Last.Ready || got.Reason != finding.PostgresUnavailable {
+		t.Errorf("requests fail without Postgres, got ready %t and %+v", c.Last.Ready, got)
 	}
 	if got := c.condition(finding.PostgresReady); got.Status != metav1.ConditionFalse || got.Reason != finding.Timeout {
 		t.Errorf("it is told, got %+v", got)
