@@ -23,6 +23,8 @@ type Node struct {
 	Owners FindOwners
 	// HasDimension reads whether a collection has had its first write. It can be nil.
 	HasDimension func(ctx context.Context, id string) bool
+	// SpaceAtRisk reads the distance that Chroma would forget if the settings of a collection changed. It can be nil.
+	SpaceAtRisk func(ctx context.Context, id string) string
 	// Commits confirms the writes. It is from NewCommits, or nil for a server whose volume is elsewhere.
 	Commits *commit.Transport
 	// Room is made for the writes that the brake refuses. It can be nil.
@@ -54,9 +56,19 @@ func New(server *url.URL, node Node, observers ...func(Request)) http.Handler {
 		transport = room.NewTransport(transport, adds, node.Room)
 	}
 	return newProxy(server, backend{
-		kind: harm.SingleNode, transport: transport, refusal: refusal, refusalOfDrop: node.RefusalOfDrop,
+		kind: harm.SingleNode, transport: harm.SpaceGuard{Next: transport, SpaceAtRisk: node.spaceAtRiskIn},
+		refusal: refusal, refusalOfDrop: node.RefusalOfDrop,
 		find: func(token.Scope) FindOwners { return node.Owners },
 	}, node.Tokens, observers)
+}
+
+func (n Node) spaceAtRiskIn(request *http.Request) string {
+	called := callIn(request)
+	if called.name != "update_collection" || n.SpaceAtRisk == nil {
+		return ""
+	}
+	id, _ := called.collectionID() // No collection has the ID that an invalid one gives.
+	return n.SpaceAtRisk(request.Context(), id)
 }
 
 func commitUseOf(request *http.Request) commit.Use {

@@ -187,6 +187,7 @@ func (s *sidecar) serveClients(
 			return chromadb.Owners(ctx, s.Folder, id, found)
 		},
 		HasDimension: func(ctx context.Context, id string) bool { return chromadb.HasDimension(ctx, s.Folder, id) },
+		SpaceAtRisk:  func(ctx context.Context, id string) string { return chromadb.SpaceAtRisk(ctx, s.Folder, id) },
 	}, logged, s.requests.Observe))
 	clients.Go(func() {
 		// With the agent's small heap, the garbage collector would run after every few searches. Nothing uses this memory,

@@ -37,6 +37,8 @@ type Collection struct {
 	WasCosine bool `json:"-"`
 	// HasForgottenSpace says that Chroma 0.x created it with another space. A running server can still use that one.
 	HasForgottenSpace bool `json:"-"`
+	// SpaceAtRisk is the space that Chroma would forget if an HNSW setting changed. It is empty for most collections.
+	SpaceAtRisk string `json:"-"`
 }
 
 // LocalIndex is the type of the index that this package understands.
@@ -100,6 +102,7 @@ func readCollections(
 		c.Indexed, c.Applied, c.Parameters = NumberOf(indexed), NumberOf(applied), s.parameters(c.Dimension)
 		c.WasCosine = s.space.String == "cosine"
 		c.HasForgottenSpace = s.space.Valid && s.space.String != c.Parameters.Space
+		c.SpaceAtRisk = s.spaceAtRisk()
 		all = append(all, c)
 		return err
 	}, `SELECT c.id, c.name, d.name, d.tenant_id, coalesce(c.dimension, 0), v.id, v.type, m.id,

@@ -36,8 +36,30 @@ type settings struct {
 	m, ef sql.NullInt64
 }
 
+// usual returns the defaults of Chroma.
+func usual() hnswConfiguration {
+	return hnswConfiguration{Space: "l2", MaxNeighbors: 16, EFConstruction: 100, EFSearch: 100, SyncThreshold: 1000, ResizeFactor: 1.2}
+}
+
 // parameters of the index.
 func (s settings) parameters(dimension int) hnsw.Parameters {
+	found := s.configured()
+	if found == usual() { // The server ignores the metadata as soon as a user changes any setting.
+		found = hnswConfiguration{Space: s.space.String, MaxNeighbors: int(s.m.Int64), EFConstruction: int(s.ef.Int64)}.or(usual())
+	}
+	return hnsw.Parameters{Space: found.Space, Dimension: dimension, M: found.MaxNeighbors, EFConstruction: found.EFConstruction}
+}
+
+// spaceAtRisk is the space that the server takes from the metadata, unless that is the default.
+func (s settings) spaceAtRisk() string {
+	if !s.space.Valid || s.space.String == usual().Space || s.configured() != usual() {
+		return ""
+	}
+	return s.space.String
+}
+
+// configured returns what the schema or the configuration says.
+func (s settings) configured() hnswConfiguration {
 	var schema struct {
 		Keys map[string]struct {
 			Vectors struct {
@@ -60,10 +82,5 @@ func (s settings) parameters(dimension int) hnsw.Parameters {
 	_ = json.Unmarshal([]byte(s.configuration.String), &configuration)
 	index := schema.Keys["#embedding"].Vectors.Index.Config
 	index.HNSW.Space = index.Space
-	usual := hnswConfiguration{Space: "l2", MaxNeighbors: 16, EFConstruction: 100, EFSearch: 100, SyncThreshold: 1000, ResizeFactor: 1.2}
-	found := index.HNSW.or(configuration.Index.HNSW).or(usual)
-	if found == usual { // The server ignores the metadata as soon as a user changes any setting.
-		found = hnswConfiguration{Space: s.space.String, MaxNeighbors: int(s.m.Int64), EFConstruction: int(s.ef.Int64)}.or(usual)
-	}
-	return hnsw.Parameters{Space: found.Space, Dimension: dimension, M: found.MaxNeighbors, EFConstruction: found.EFConstruction}
+	return index.HNSW.or(configuration.Index.HNSW).or(usual())
 }

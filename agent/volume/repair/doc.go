@@ -25,9 +25,10 @@
 //
 // # Changed settings of Chroma 0.x
 //
-// If a client changes an HNSW setting of a collection that Chroma 0.x created, Chroma uses l2 from its next start on. A cosine index has
-// normalized vectors, and the server then returns these. The agent keeps such an index, because a new one would not bring the distance
-// back. The written vectors stay in a complete log, so a restore or compact builds a new index from them.
+// If a client changes an HNSW setting of a collection that Chroma 0.x created, Chroma uses l2 from its next start on. The proxy refuses
+// that change, but a volume can come from a server without the proxy. A cosine index has normalized vectors, and the server then returns
+// these. The agent keeps such an index, because a new one would not bring the distance back. The written vectors stay in a complete log,
+// so a restore or compact builds a new index from them.
 //
 // # Emptied collections
 //
