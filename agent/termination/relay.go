@@ -2,6 +2,7 @@ package termination
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"time"
@@ -11,6 +12,9 @@ import (
 
 // PollInterval is how often a container that only reports looks for a new status.
 const PollInterval = 2 * time.Second
+
+// RepeatInterval is the usual time until a status is repeated. After ten minutes, the kubelet forgets a container's back-off.
+const RepeatInterval = 11 * time.Minute
 
 // A Relay passes a changing status to the function. The kubelet reads the message when the container ends, and then
 // starts the container again.
@@ -24,6 +28,8 @@ type relayed struct {
 	Message string `json:"message"`
 	// Passed says that a container has ended for the message. Otherwise, prepare left the message on the volume.
 	Passed bool `json:"passed,omitempty"`
+	// PassedOnceAt is the time of that end. It is zero after the repetition.
+	PassedOnceAt time.Time `json:"passedOnceAt,omitzero"`
 }
 
 // Begin with the status that prepare left on the volume. If prepare failed, that status is an earlier one, and must not
@@ -60,7 +66,7 @@ func (r Relay) Pass(message []byte, changed bool, log func(error)) (end bool) {
 	last := r.last()
 	isNew := message != nil && string(message) != last.Message && (changed || last.Passed)
 	if isNew {
-		last = relayed{Message: string(message), Passed: true}
+		last = relayed{Message: string(message), Passed: true, PassedOnceAt: time.Now()}
 	}
 	// The kubelet keeps only the message of a container's last end. So a crash must leave the status again.
 	if written, _ := os.ReadFile(r.TerminationLog); last.Passed && string(written) != last.Message {
@@ -74,6 +80,21 @@ func (r Relay) Pass(message []byte, changed bool, log func(error)) (end bool) {
 	}
 	if err := store(r.Relayed, last); err != nil {
 		log(err)
+		return false
+	}
+	return true
+}
+
+// Repeat a status that was passed once, and that is still the last one after some time. It says whether the container must end for
+// that. The kubelet's garbage collection can remove an ended container with its message, before the function has read it.
+func (r Relay) Repeat(message []byte, after time.Duration, log func(error)) (end bool) {
+	last := r.last()
+	if last.Message != string(message) || last.PassedOnceAt.IsZero() || time.Since(last.PassedOnceAt) < after {
+		return false
+	}
+	last.PassedOnceAt = time.Time{}
+	if err := errors.Join(os.WriteFile(r.TerminationLog, message, 0o600), store(r.Relayed, last)); err != nil {
+		log(fmt.Errorf("cannot repeat the report: %w", err))
 		return false
 	}
 	return true

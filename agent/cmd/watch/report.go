@@ -23,6 +23,10 @@ import (
 // statusTimeout is how long either container waits for the other.
 const statusTimeout = 5 * time.Second
 
+// lossRepeatInterval is short, because no client is served meanwhile. The kubelet collects garbage once a minute, so it cannot remove
+// both reports at once.
+const lossRepeatInterval = 20 * time.Second
+
 // Report ends to pass a changed status to the kubelet, which the proxy must not do. It gets the status from the memory
 // of Watch, because a full disk cannot store that it is full. An abstract socket needs no file either.
 type Report struct {
@@ -48,9 +52,14 @@ func (r Report) Run(ctx context.Context, out io.Writer) error {
 
 func (r Report) awaitChange(ctx context.Context, ask func(context.Context) current, log func(error)) {
 	_ = wait.PollUntilContextCancel(ctx, termination.PollInterval, true, func(ctx context.Context) (bool, error) {
-		now := ask(ctx)
-		// No status may replace the report of a loss.
-		return r.InPod() && !loss.Memory(r.Relayed).HasLoss() && r.Pass(now.Message, now.Changed, log), nil
+		switch now := ask(ctx); {
+		case !r.InPod():
+			return false, nil
+		case loss.Memory(r.Relayed).HasLoss(): // Watch has reported it, and no status may replace that report.
+			return r.Repeat(report.Message(report.Emptied()), lossRepeatInterval, log), nil
+		default:
+			return r.Pass(now.Message, now.Changed, log) || r.Repeat(now.Message, termination.RepeatInterval, log), nil
+		}
 	})
 }
 

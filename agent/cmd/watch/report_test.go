@@ -11,7 +11,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/agent/termination"
+	"github.com/function-chroma/function-chroma/agent/volume/loss"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/report"
 )
 
 const (
@@ -26,12 +28,14 @@ type relayingPod struct {
 
 	t      *testing.T
 	folder string
+	// life of the Pod.
+	life time.Duration
 }
 
 // newRelayingPod after prepare, which has left a status on the volume.
 func newRelayingPod(t *testing.T, status string) relayingPod {
 	t.Helper()
-	p := relayingPod{t: t, folder: t.TempDir(),
+	p := relayingPod{t: t, folder: t.TempDir(), life: 5 * time.Minute,
 		TerminationLog: filepath.Join(t.TempDir(), "message"), Relayed: filepath.Join(t.TempDir(), "relayed")}
 	p.write(p.TerminationLog, "")
 	p.write(filepath.Join(p.folder, "function-chroma.json"), `{"prepared":`+status+`}`)
@@ -51,9 +55,9 @@ func (p relayingPod) change(status string) {
 	p.write(filepath.Join(p.folder, "function-chroma.json"), `{"changed":true,"prepared":`+status+`}`)
 }
 
-// restartAlways a container for five minutes, with a back-off of 30 seconds. It returns the message of each end, and that of a final kill.
+// restartAlways a container while the Pod lives, with a back-off of 30 seconds. It returns the message of each end, and that of a final kill.
 func (p relayingPod) restartAlways(run func(context.Context)) []string {
-	ctx, stop := context.WithTimeout(p.t.Context(), 5*time.Minute)
+	ctx, stop := context.WithTimeout(p.t.Context(), p.life)
 	defer stop()
 	var messages []string
 	for ctx.Err() == nil {
@@ -102,12 +106,44 @@ func TestEachStatusIsReportedOnce(t *testing.T) {
 	}
 }
 
-// reports of the container report in five minutes.
+// reports of the container report.
 func (p relayingPod) reports(log func(error)) []string {
 	watch := sidecarWith(Watch{Relay: p.Relay, Folder: p.folder})
 	return p.restartAlways(func(ctx context.Context) {
 		Report{Relay: p.Relay}.awaitChange(ctx, func(context.Context) current { return watch.current() }, log)
 	})
+}
+
+// TestLastReportIsRepeatedOnce, because the kubelet can remove it. The last message of each case is that of the final kill.
+func TestLastReportIsRepeatedOnce(t *testing.T) {
+	emptied := report.Message(report.Emptied())
+	for name, tc := range map[string]struct {
+		life  time.Duration
+		event func(relayingPod)
+		want  []string
+	}{
+		"NoChange":   {time.Hour, func(relayingPod) {}, []string{""}},
+		"Change":     {time.Hour, func(p relayingPod) { p.change(statusDeleted) }, []string{statusDeleted, statusDeleted, statusDeleted}},
+		"NotTooSoon": {10 * time.Minute, func(p relayingPod) { p.change(statusDeleted) }, []string{statusDeleted, statusDeleted}},
+		"Loss": {time.Minute, func(p relayingPod) {
+			must(p.t, loss.NewWitness(p.folder, loss.Memory(p.Relayed)).Note())
+			watch := p.Relay
+			watch.TerminationLog = filepath.Join(p.t.TempDir(), "message")
+			watch.Pass(emptied, true, func(err error) { p.t.Error(err) })
+			p.change(statusDeleted)
+		}, []string{string(emptied), ""}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				p := newRelayingPod(t, statusIntact)
+				p.life = tc.life
+				tc.event(p)
+				if diff := cmp.Diff(tc.want, p.reports(func(err error) { t.Error(err) })); diff != "" {
+					t.Errorf("termination messages: -want, +got:\n%s", diff)
+				}
+			})
+		})
+	}
 }
 
 func TestFailedPrepareLeavesNoPromise(t *testing.T) {

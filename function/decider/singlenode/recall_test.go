@@ -41,3 +41,37 @@ func TestLostReportIsRecalled(t *testing.T) {
 		})
 	}
 }
+
+// TestLossOfDatabaseIsRecalled after the kubelet has removed the container that reported it.
+func TestLossOfDatabaseIsRecalled(t *testing.T) {
+	intact := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: `{"state":"Intact","receipt":"this"}`}}
+	for name, tc := range map[string]struct {
+		report     corev1.ContainerStatus
+		remembered chroma.VolumeStatus
+		want       chroma.VolumeState
+	}{
+		"Loss": {corev1.ContainerStatus{}, chroma.VolumeStatus{State: chroma.VolumeRefused, Emptied: true, Receipt: "this"}, chroma.VolumeRefused},
+		"LossAfterAReport": {
+			corev1.ContainerStatus{RestartCount: 1, LastTerminationState: intact},
+			chroma.VolumeStatus{State: chroma.VolumeRefused, Emptied: true, Receipt: "this"}, chroma.VolumeRefused,
+		},
+		"LossBeforeReboot": {corev1.ContainerStatus{}, chroma.VolumeStatus{State: chroma.VolumeRefused, Emptied: true, Receipt: "earlier"}, chroma.VolumeIntact},
+		"NewsAfterACrash": {
+			corev1.ContainerStatus{RestartCount: 1, LastTerminationState: intact},
+			chroma.VolumeStatus{State: chroma.VolumeLogIncomplete, Receipt: "this"}, chroma.VolumeIntact,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			tc.report.Name = objects.Report
+			pod := &serverPod{Pod: &corev1.Pod{UID: "pod", Status: corev1.PodStatus{
+				InitContainerStatuses: []corev1.ContainerStatus{{Name: objects.Prepare, State: intact}},
+				ContainerStatuses:     []corev1.ContainerStatus{{Name: objects.Watch, RestartCount: 1}, tc.report},
+			}}}
+			pod.readReports()
+			pod.recallLostReport(memory{pod: rememberedPod{uid: "pod"}, volume: &tc.remembered})
+			if diff := cmp.Diff(tc.want, pod.report.State); diff != "" {
+				t.Errorf("-want, +got:\n%s", diff)
+			}
+		})
+	}
+}

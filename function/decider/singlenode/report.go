@@ -112,7 +112,9 @@ func (p *serverPod) recallLostReport(remembered memory) {
 	isLost := status.RestartCount > 0 && protocol.Terminated(status) == nil
 	// After a reboot, the same Pod has a new report of its start, with another receipt.
 	last := remembered.volume
-	if isLost && last != nil && p.prepared != nil && last.Receipt != "" && last.Receipt == p.prepared.Receipt && remembered.pod.uid == p.UID {
+	isOfThisStart := last != nil && p.prepared != nil && last.Receipt != "" && last.Receipt == p.prepared.Receipt && remembered.pod.uid == p.UID
+	// The container watch reports the loss of the database, and nothing can end that loss in the same start.
+	if isOfThisStart && (isLost || last.Emptied) {
 		p.report = last.DeepCopy()
 	}
 }
