@@ -14,7 +14,7 @@ func smallPatient(t *testing.T, port string) *patient {
 	t.Helper()
 	c := newSingleNodeVictim(t, port, 0, map[string]any{"backup": yearlyBackup()})
 	c.provideDisks()
-	c.setInFile("spec.storage.size", "200Mi")
+	c.setInFile("spec.storage.size", "240Mi")
 	c.setInFile("spec.backup.schedule", dailyLater)
 	return admit(c.disaster)
 }

@@ -21,7 +21,7 @@ import (
 )
 
 // sizeDisk creates an XFS disk in the folder $0, or enlarges it, so that it has $1 bytes beside its journal. The least
-// that XFS allows are 236 MiB.
+// that XFS allows are 236 MiB, so a smaller PVC would pass for a folder on a shared disk.
 const sizeDisk = `size=$(($1 + (64 << 20)))
 mkdir -p "$0"
 truncate -s $((size > 300 << 20 ? size : 300 << 20)) "$0.xfs"

@@ -22,7 +22,7 @@ import (
 )
 
 // The sizes in the manifest of a growing Chroma.
-const firstDisk, firstMemory = 200 << 20, 300 << 20
+const firstDisk, firstMemory = 240 << 20, 300 << 20
 
 // An importPlan says what a client writes, twice a second.
 type importPlan struct {
@@ -69,7 +69,7 @@ func newGrower(t *testing.T, port string, plan importPlan, ceilings bool) *growe
 	t.Helper()
 	g := &grower{importPlan: plan, chromaVictim: newSingleNodeVictim(t, port, 0, map[string]any{"gateway": map[string]any{"replicas": 1}})}
 	g.setInFile("spec.backup.schedule", dailyLater)
-	g.setInFile("spec.storage.size", "200Mi")
+	g.setInFile("spec.storage.size", "240Mi")
 	g.setInFile("spec.resources.limits.memory", "300Mi")
 	if ceilings {
 		g.setInFile("spec.storage.maxSize", "20Gi")
