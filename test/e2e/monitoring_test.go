@@ -221,6 +221,7 @@ func (s *scene) queries() (found []string) {
 	healthy := strings.NewReplacer("> 0.82", "> 0", "> 0.8", "> 0", "== 0", ">= 0", "!= 0", ">= 0", " offset 15m", "",
 		// This condition stays False, so that only the two metrics of the delay can answer.
 		"> clamp_min", "< clamp_min", `"ContinuousBackupReady", status="False"`, `"ContinuousBackupReady", status="False"`,
+		"chroma_server_fault) == 1", "chroma_server_fault) == 0",
 		// CapacityAvailable appears only with a shortage.
 		`"CapacityAvailable", status="False"`, `"ServerReady"`,
 		"VolumeFull", "PodReady", "RecentlyKilled", "PodReady", "(Volume|Memory)(AtCeiling|CannotGrow)", "PodReady",
