@@ -19,6 +19,9 @@ import (
 // RestartTime is the time in which one Pod stops and the next one starts.
 const RestartTime = 5 * time.Second
 
+// recordTime is enough for provider-kubernetes to write the version record, which changes when a new version has become ready.
+const recordTime = 30 * time.Second
+
 // Restart the server of a single-node Chroma. Its Pod stays if the next one would not start, or if the data would be lost.
 func Restart(ctx context.Context, o *Options, v *live.View) (Action, error) {
 	refuse := func(code exit.Code, format string, args ...any) (Action, error) {
@@ -62,6 +65,9 @@ func Restart(ctx context.Context, o *Options, v *live.View) (Action, error) {
 	if err != nil {
 		return Action{}, err
 	}
+	if awaitsRecord(answer) && !triesImageAgain(v, answer) {
+		answer = answerAfterRecord(ctx, o, v, answer)
+	}
 	if !slices.Contains(answer.Desired, chroma.RolePod) && !triesImageAgain(v, answer) {
 		return refuse(exit.Refused, "the function would not start the server of %s again, so nothing was deleted: %s",
 			name, answer.Condition(string(finding.ServerReady)).Message)
@@ -77,5 +83,26 @@ func Restart(ctx context.Context, o *Options, v *live.View) (Action, error) {
 func triesImageAgain(v *live.View, withoutPod *live.Answer) bool {
 	reason := finding.Reason(live.ConditionOf(v.XR, string(finding.UpgradeBlocked)).Reason)
 	return slices.Contains([]finding.Reason{finding.SettingsOutsideLimits, finding.SparseWritesUnfinished, finding.TuningNotUndone}, reason) &&
-		withoutPod.Condition(string(finding.ServerReady)).Reason == string(finding.VersionRecordPending)
+		awaitsRecord(withoutPod)
+}
+
+func awaitsRecord(withoutPod *live.Answer) bool {
+	return withoutPod.Condition(string(finding.ServerReady)).Reason == string(finding.VersionRecordPending)
+}
+
+// answerAfterRecord asks the function again until the PVC has its version record. After a failure, the last answer counts.
+func answerAfterRecord(ctx context.Context, o *Options, v *live.View, last *live.Answer) *live.Answer {
+	_ = o.Wait(ctx, recordTime, "the version record on the PVC", func(ctx context.Context) (bool, error) {
+		now, err := live.Gather(ctx, o.Cluster, v.Object.GroupVersionKind(), v.Namespace(), v.Name(), o.Now())
+		if err != nil {
+			return false, err
+		}
+		answer, err := now.WithoutPod().Ask(ctx, o.Cluster, nil)
+		if err != nil {
+			return false, err
+		}
+		last = answer
+		return !awaitsRecord(answer), nil
+	})
+	return last
 }
