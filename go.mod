@@ -53,6 +53,7 @@ require (
 	k8s.io/cli-runtime v0.38.0
 	k8s.io/client-go v0.38.0
 	k8s.io/component-helpers v0.38.0
+	k8s.io/klog/v2 v2.140.0
 	k8s.io/pod-security-admission v0.38.0
 	k8s.io/streaming v0.38.0
 	k8s.io/utils v0.0.0-20261209134722-0fdc4ec4e9cd
@@ -145,7 +146,6 @@ require (
 	gopkg.in/inf.v0 v0.9.1 // indirect
 	gotest.tools/v3 v3.5.2 // indirect
 	k8s.io/component-base v0.38.0 // indirect
-	k8s.io/klog/v2 v2.140.0 // indirect
 	k8s.io/kube-openapi v0.0.0-20261124193638-7c5f465a2be7 // indirect
 	modernc.org/libc v1.80.1 // indirect; the driver of SQLite works only with the version in its own go.mod
 	modernc.org/mathutil v1.7.1 // indirect

@@ -6,11 +6,16 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
 
-// retryNote is the end of a state: why the Job needs another Pod. Empty: no Pod has failed.
+// retryNote is the end of a state: why the Job needs another Pod. Empty: no Pod has failed, or the Job has no retries.
 func (s state) retryNote() string {
+	if retries, isSet, _ := unstructured.NestedInt64(s.job.Object, "spec", "backoffLimit"); isSet && retries == 0 {
+		return ""
+	}
 	for _, one := range slices.Backward(s.attempts) {
 		cause := one.cause()
 		if cause == "" {

@@ -25,5 +25,9 @@ func TestRetryNamesTheFailedAttempt(t *testing.T) {
 		if diff := cmp.Diff(want, state{job: job, attempts: []attempt{failed, {}}}.retryNote()); diff != "" {
 			t.Errorf("-want, +got:\n%s", diff)
 		}
+		once := &unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{"backoffLimit": int64(0)}}}
+		if note := (state{job: once, attempts: []attempt{failed}}).retryNote(); note != "" {
+			t.Errorf("want no note for a Job without retries, got %q", note)
+		}
 	}
 }

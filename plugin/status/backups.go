@@ -42,10 +42,14 @@ func (p printer) backupLines(of *v1.Backups) {
 		p.line("Backups", "on the schedule "+of.Schedule)
 	}
 	p.continuous(of.Continuous)
+	label := "Last backup"
+	if of.Continuous != nil { // Its steps are newer, and can have many more records.
+		label = "Full backup"
+	}
 	if of.Last == nil {
-		p.line("Last backup", "none of this object yet")
+		p.line(label, "none of this object yet")
 	} else {
-		p.line("Last backup",
+		p.line(label,
 			fmt.Sprintf("%.8s  %s ago  %s, %s", of.Last.Snapshot, p.age(of.Last.Time), words.Count(of.Last.Records, "record"), words.Size(of.Last.Size)))
 		p.line("Proven", p.proof(of))
 	}

@@ -97,7 +97,7 @@ func restoreToSecond(t *testing.T, version string) {
 	message, _ := run(t, secret, "restore", "--folder="+restored, "--of=demo", "--at="+at.In(time.FixedZone("", 3600)).Format(time.RFC3339))
 	for _, want := range []string{
 		fmt.Sprintf("as it was at %s, from the backup %.8s", coverage.Text(at), second.Snapshot), "later writes to 70 records", `created later: "later".`,
-		fmt.Sprintf(`earlier backups have: "dropped" in the backup %.8s.`, first.Snapshot), `came back: "mistaken".`,
+		fmt.Sprintf(`earlier backups have: "dropped" in the backup %.8s.`, first.Snapshot), `on this volume: "mistaken".`,
 	} {
 		if !strings.Contains(message, want) {
 			t.Errorf("want %q, got:\n%s", want, message)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/exit"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/factory"
@@ -21,6 +22,10 @@ func printSnapshots(ctx context.Context, f factory.Factory, argument, output str
 		return err
 	}
 	found, err := backups.List(ctx, &change.Options{Factory: f, Cluster: client}, v, job.Limits{}, backups.ListingJob)
+	if exit.CodeOf(err) == exit.Unhealthy {
+		return fmt.Errorf("%w\nCheck that the store is reachable, and that Secret %s has the right address, keys and password",
+			err, live.BackupsOf(v.Object).Spec.RepositorySecret.Name)
+	}
 	if err != nil {
 		return err
 	}

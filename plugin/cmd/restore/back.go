@@ -55,11 +55,13 @@ func (o *options) decideBringBack(into *live.View, snapshot string) (change.Acti
 	}
 	// A run with the same time and the same choice finds what an earlier one has left. Other runs do not disturb it.
 	o.name = fmt.Sprintf("%.30s-at-%.8s", into.Name(), protocol.Hash([]any{into.Name(), o.of, snapshot, o.rewind.at, o.choice.Choice}))
-	action := change.Action{Explanation: fmt.Sprintf("The temporary Chroma %s gets the data of %s. Then %s gets the records that it lacks, and keeps serving.",
-		o.name, coverage.Text(o.rewind.at), name)}
+	action, gets := change.Action{}, "the records that it lacks"
 	if o.overwrite {
-		action.Question = fmt.Sprintf("Overwrite the records of %s that differ from that time? Their later changes are lost.", name)
+		gets = "the records that it lacks or that differ, and the metadata of their collections"
+		action.Question = fmt.Sprintf("Overwrite what differs in %s? The later changes of those records and that metadata are lost.", name)
 	}
+	action.Explanation = fmt.Sprintf("The temporary Chroma %s gets the data of %s. Then %s keeps serving, and gets %s.",
+		o.name, coverage.Text(o.rewind.at), name, gets)
 	action.Write = func(ctx context.Context) error { return o.viaTemporary(ctx, into, snapshot) }
 	return action, nil
 }

@@ -21,10 +21,10 @@ func (r *replacement) question() string {
 	if !r.replace || r.chosen == nil {
 		return fmt.Sprintf("Fill a new volume of %s from this backup?", name)
 	}
-	when := live.Timestamp(ptr.Deref(r.request.At, r.chosen.Time).Time)
 	if r.canGrow() {
-		when += " or later"
+		return fmt.Sprintf("Replace the volume of %s, and fill the new one with the latest data?", name)
 	}
+	when := live.Timestamp(ptr.Deref(r.request.At, r.chosen.Time).Time)
 	return fmt.Sprintf("Replace the volume of %s, and return to the data of %s?", name, when)
 }
 
@@ -75,7 +75,7 @@ func (r *replacement) returningData() string {
 		chosen.Snapshot, backups.Contents(backups.OwnerOf(r.view.Object), *chosen.BackupStatus))
 	switch {
 	case r.canGrow():
-		return text + "The continuous backup adds steps to it until the server stops. To undo writes, use --at."
+		return text + "That backup is continuous, so it also gets all writes until the server stops. To undo writes, use --at."
 	case r.replace:
 		text += "All writes after " + live.Timestamp(chosen.Time.Time) + " are left out."
 	default:

@@ -175,7 +175,8 @@ func (r *rewind) backUp(ctx context.Context, v *live.View) (*chroma.BackupStatus
 
 func (r *rewind) waitFor(ctx context.Context, moment time.Time) error {
 	passed := time.Now().Add(moment.Sub(r.Now()))
-	return r.Wait(ctx, r.Timeout, "the time "+coverage.Text(moment), func(context.Context) (bool, error) { return time.Now().After(passed), nil })
+	what := "the start of that backup at " + coverage.Text(moment)
+	return r.Wait(ctx, r.Timeout, what, func(context.Context) (bool, error) { return time.Now().After(passed), nil })
 }
 
 func (r *rewind) notef(format string, arguments ...any) {

@@ -39,6 +39,14 @@ func TestStatusShowsDelayOfSteps(t *testing.T) {
 	}
 }
 
+// TestStatusCallsNoFullBackupTheLast, because its steps can have many more records.
+func TestStatusCallsNoFullBackupTheLast(t *testing.T) {
+	server, _ := continuously(t, "backup")
+	if got := fixture.Run(t, server, "", "status", "demo"); !strings.Contains(got.Out, "Full backup") || strings.Contains(got.Out, "Last backup") {
+		t.Errorf("want the line Full backup instead of Last backup, got:\n%s", got)
+	}
+}
+
 func TestLintRefusesImpossibleSteps(t *testing.T) {
 	for _, tc := range []struct{ example, value, want string }{
 		{"team", "{interval: 0s}", "from 1s to 10m"},

@@ -11,7 +11,10 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/go-logr/logr"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
+	"k8s.io/client-go/rest"
+	"k8s.io/klog/v2"
 
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/transfer"
@@ -52,6 +55,9 @@ func Main() {
 		_, _ = fmt.Fprintln(os.Stderr, "error: interrupted")
 		os.Exit(int(exit.Error))
 	})
+	// The client logs errors that it also returns, and the warnings of the API server. Users need only the warnings.
+	klog.SetLogger(logr.Discard())
+	rest.SetDefaultWarningHandler(rest.NewWarningWriter(os.Stderr, rest.WarningWriterOptions{Deduplicate: true}))
 	streams := genericiooptions.IOStreams{In: os.Stdin, Out: os.Stdout, ErrOut: os.Stderr}
 	code := Execute(ctx, streams, os.Getenv, os.Args[1:])
 	runtime.KeepAlive(unused)

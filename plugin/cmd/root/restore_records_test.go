@@ -119,6 +119,8 @@ func TestRestoreRecords(t *testing.T) {
 		"NoSnapshot":        of("A name is no ID.", "ready", nil, "demo --into demo", "neither latest nor", exit.Usage, 0, nil),
 		"AsAndInto":         of("There is one target.", "ready", nil, "latest --into demo --name copy", "--into and --name", exit.Usage, 0, nil),
 		"AtInto":            of("Later writes need a choice.", "ready", nil, "--at 10m --into demo", "add --only-missing", exit.Usage, 0, nil),
+		"AtIntoOverwrite": of("The question names all that is lost.", "backup", nil, "--at 10m --into demo --overwrite --yes=false",
+			"those records and that metadata are lost", exit.Usage, 0, nil),
 
 		"AsSingleNode": of("The new Chroma has the tokens, and room for the records.", "distributed-ready", protected,
 			"latest --of demo --name copy --dry-run server", "server dry run", exit.Fine, 0, nil),

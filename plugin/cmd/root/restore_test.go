@@ -62,7 +62,7 @@ func TestRestoreToTime(t *testing.T) {
 	}{
 		"Covered":     {args: "--at 2026-01-01T01:40:00+01:00", want: "as they were at 2026-01-01T00:40:00Z", creates: []string{"at 2026-01-01T00:40:00Z"}},
 		"BackupFirst": {args: "--at 10m", fault: backupJobOf("Complete"), want: "backed up first", creates: []string{backup, created}},
-		"SecondFirst": {args: "--at 0s --timeout 100ms", code: exit.TimedOut, want: "waiting for the time 2026-01-01T01:00:02Z"},
+		"SecondFirst": {args: "--at 0s --timeout 100ms", code: exit.TimedOut, want: "waiting for the start of that backup at 2026-01-01T01:00:02Z"},
 		"BackupFails": {
 			args: "--at 10m", result: "wrong password", fault: backupJobOf("Failed"), code: exit.Unhealthy,
 			want: notCreated + "the backup failed", creates: []string{backup},

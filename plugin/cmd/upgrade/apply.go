@@ -163,7 +163,7 @@ func (o *applyOptions) action(ctx context.Context, v *live.View, check v1.Upgrad
 		action.Explanation = "To " + check.To + ", the last image that was ready"
 	}
 	if check.From != "" && check.WayBack != "" {
-		action.Explanation += "\nIf you undo this change later: " + check.WayBack
+		action.Explanation += "\nAbout a later return to " + check.From + ": " + check.WayBack
 	}
 	if live.IsServing(v.Pod) {
 		action.Explanation += "\n" + v.ClientsDuring(0).Message
