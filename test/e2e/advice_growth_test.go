@@ -38,6 +38,12 @@ func setCeilingToSize(p *patient) {
 	setSpec("storage: {maxSize: " + p.pvc("demo").Spec.Resources.Requests.Storage().String() + "}")(p)
 }
 
+func needRecoveryOfExpansions(p *patient) {
+	if p.hasKubernetesBefore(32) {
+		p.Skip("before 1.32, no PVC has an infeasible expansion") //nolint:forbidigo // The scheduled workflow also has the newest Kubernetes.
+	}
+}
+
 func forbidExpansion(p *patient) {
 	p.kubectl("patch", "storageclass", p.namespace, "-p", `{"allowVolumeExpansion": false}`)
 }

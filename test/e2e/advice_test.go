@@ -142,7 +142,7 @@ var adviceTable = []struct {
 		},
 		{
 			reasons: reasons{finding.VolumeCannotGrow}, variant: "Infeasible",
-			provoke: inTurn(runKubectl("annotate pvc demo-1 "+largestDisk+"=800Mi"), setSpec(`storage: {size: 1Gi}`)),
+			provoke: inTurn(needRecoveryOfExpansions, runKubectl("annotate pvc demo-1 "+largestDisk+"=800Mi"), setSpec(`storage: {size: 1Gi}`)),
 		},
 	}},
 	{"Growth", smallPatient, []advice{

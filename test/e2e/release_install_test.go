@@ -83,6 +83,11 @@ func (s *scene) buildCommit(name string) build {
 // refusesRulesOf a release. Before 1.34, an API server overestimates the cost of a rule that parses the quantities of a map.
 func (s *scene) refusesRulesOf(name string) bool {
 	s.Helper()
+	return slices.Contains([]string{releases.A, releases.B, releases.C}, name) && s.hasKubernetesBefore(34)
+}
+
+func (s *scene) hasKubernetesBefore(minor uint) bool {
+	s.Helper()
 	client, err := discovery.NewDiscoveryClientForConfig(s.config)
 	if err != nil {
 		s.Fatal(err)
@@ -91,8 +96,7 @@ func (s *scene) refusesRulesOf(name string) bool {
 	if err != nil {
 		s.Fatal(err)
 	}
-	return slices.Contains([]string{releases.A, releases.B, releases.C}, name) &&
-		version.MustParseGeneric(server.GitVersion).LessThan(version.MajorMinor(1, 34))
+	return version.MustParseGeneric(server.GitVersion).LessThan(version.MajorMinor(1, minor))
 }
 
 // dropResourceRules from the definitions of Chroma in a source. An upgrade depends on the fields and the objects of a release, and not on
