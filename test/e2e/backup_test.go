@@ -91,12 +91,17 @@ func TestBackup(t *testing.T) {
 	}
 
 	s.kubectl("delete", "namespace", s.namespace, "--timeout=3m")
+	finds := func(name string) { // Without its original, a restored Chroma gets a token of its own.
+		t.Helper()
+		token := s.kubectl("get", "secret", name+"-client-app", "-o", "go-template={{.data.CHROMA_TOKEN | base64decode}}")
+		s.searches(name, s.serverVia(name, withToken{s.http.Transport, token}), saved)
+	}
 	began, restore := time.Now(), s.documented("restore.md", "Restore as a new Chroma")
 	if commands := strings.Count(restore[1], "\n"); commands != 3 {
 		t.Errorf("want three commands after the namespace was lost, got %d", commands)
 	}
 	shell(restore[1])
-	s.finds("demo", saved)
+	finds("demo")
 	t.Logf("the restored data could be searched after %s", time.Since(began).Round(time.Second))
 	if got := s.chroma("demo").Status.DataVersion; got != "1.5.9" {
 		t.Errorf("status.dataVersion: want 1.5.9, got %q", got)
@@ -107,14 +112,14 @@ func TestBackup(t *testing.T) {
 	shell(plain)
 	running := server.Start(t, server.Require(t, "1.5.9"), server.Options{Volume: filepath.Join(folder, strings.TrimSpace(run))})
 	s.searches("chroma run", client.New(running.URL), saved)
-	s.finds("demo-copy", saved)
+	finds("demo-copy")
 
 	s.chromaCommand(0, "hibernate", "demo", "--yes", "--wait", "--timeout", "2m")
 	if pod := s.pod("demo"); pod != nil {
 		t.Errorf("Pod %s runs while the Chroma hibernates", pod.Name)
 	}
 	s.chromaCommand(0, "wake", "demo", "--wait", "--timeout", "2m")
-	s.finds("demo", saved)
+	finds("demo")
 }
 
 // createBackupSecret from a file backup.env, as docs/guides/backup.md says, and return the folder of the file. The repository is in the S3 server.

@@ -103,9 +103,11 @@ func (s *scene) waitConditionOf(of kind, name, condition, status, reason string)
 }
 
 // server of a Chroma, through the API server's proxy to its Service.
-func (s *scene) server(name string) *client.Client {
+func (s *scene) server(name string) *client.Client { return s.serverVia(name, s.http.Transport) }
+
+func (s *scene) serverVia(name string, transport http.RoundTripper) *client.Client {
 	address := fmt.Sprintf("%s/api/v1/namespaces/%s/services/%s:8000/proxy", strings.TrimSuffix(s.config.Host, "/"), s.namespace, chroma.ServiceName(name))
-	return client.NewVia(address, &http.Client{Transport: s.http.Transport, Timeout: 30 * time.Second})
+	return client.NewVia(address, &http.Client{Transport: transport, Timeout: 30 * time.Second})
 }
 
 // records that the test writes once. They must never be lost.
