@@ -110,7 +110,7 @@ func TestFunctionTemplate(t *testing.T) {
 	s.write("demo")
 	before := s.pod("demo").UID
 
-	s.pushFunction(otherTemplate, "WithStartupProbe(probe(1, 600))", "WithStartupProbe(probe(1, 599))")
+	s.pushFunction(otherTemplate, "WithReadinessProbe(probe(5, 3))", "WithReadinessProbe(probe(5, 4))")
 	t.Cleanup(func() { s.setFunction(release) })
 	s.setFunction(otherTemplate)
 	s.kubectl("annotate", "chroma", "demo", "e2e/look=1")
@@ -121,7 +121,7 @@ func TestFunctionTemplate(t *testing.T) {
 	s.apply(manifest("demo", "1.5.9", func(spec map[string]any) { spec["config"] = map[string]any{"maxPayloadSizeBytes": 1 << 20} }))
 	s.wait("a Pod of the new template", patience, func() (string, bool) {
 		pod := s.pod("demo")
-		return "", pod != nil && pod.UID != before && pod.Spec.Containers[0].StartupProbe.FailureThreshold == 599
+		return "", pod != nil && pod.UID != before && pod.Spec.Containers[0].ReadinessProbe.FailureThreshold == 4
 	})
 	s.waitReady("demo", "1.5.9")
 	s.verify("demo")
