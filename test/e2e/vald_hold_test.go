@@ -112,7 +112,7 @@ func TestValdVolumes(t *testing.T) {
 	s.says(s.shown(fine, "status", "vor/small"), "only in memory")
 	s.hold(s.spec.With(atMemory, "3Gi"), "RestartLosesVectors")
 	s.hold(s.spec.With(atTag, otherValdTag), "RestartLosesVectors")
-	s.change(s.spec.With("vald.agent.logLevel", "error").With("vald.agent.ngt.searchEdgeSize", 60))
+	s.change(s.spec.With("vald.agent.logLevel", "error"))
 	s.hasAllVectors()
 
 	t.Log("Volumes")

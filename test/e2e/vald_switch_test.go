@@ -25,7 +25,8 @@ func TestValdTakeover(t *testing.T) {
 		"apiVersion": valdv1.GroupVersion().String(), "kind": valdv1.KindValdRelease,
 		"metadata": map[string]any{"name": name, "labels": map[string]any{valdv1.LabelManagedResource: valdv1.KindValdRelease}},
 		"spec": values.Values(s.rendered(s.manifestOf(s.spec))[name].(map[string]any)).
-			With(values.SaveIntervalPath, "-1h").With("agent.persistentVolume.size", "1Gi"),
+			With(values.SaveIntervalPath, "-1h").With("agent.persistentVolume.size", "1Gi").
+			With("agent.ngt.creation_edge_size", 20).With("agent.ngt.search_edge_size", 10),
 	})
 	if err == nil {
 		_, err = s.run(t.Context(), orphan, "kubectl", "-n", s.namespace, "create", "--field-manager=vald-operator", "-f", "-")
