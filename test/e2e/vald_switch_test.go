@@ -26,7 +26,7 @@ func TestValdTakeover(t *testing.T) {
 		"metadata": map[string]any{"name": name, "labels": map[string]any{valdv1.LabelManagedResource: valdv1.KindValdRelease}},
 		"spec": values.Values(s.rendered(s.manifestOf(s.spec))[name].(map[string]any)).
 			With(values.SaveIntervalPath, "-1h").With("agent.persistentVolume.size", "1Gi").
-			With("agent.ngt.creation_edge_size", 20).With("agent.ngt.search_edge_size", 10),
+			With("agent.ngt.creation_edge_size", 20).With("agent.ngt.search_edge_size", 10).With("defaults.image.tag", "nightly"),
 	})
 	if err == nil {
 		_, err = s.run(t.Context(), orphan, "kubectl", "-n", s.namespace, "create", "--field-manager=vald-operator", "-f", "-")
