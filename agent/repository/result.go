@@ -75,7 +75,7 @@ func (r Result) text(room int) string {
 			lines = append(lines, title+": "+list(items, room)+".")
 		}
 	}
-	add("Later deleted collections on this volume", namesOf(r.Rewound.Revived), room/2)
+	add("Deleted collections that are back on this volume", namesOf(r.Rewound.Revived), room/2)
 	add("Deleted collections whose history this backup lacks", namesOf(r.Rewound.Lost), room/4)
 	add("Collections left out, because they were created later", namesOf(r.Rewound.CreatedLater()), room-room/4)
 	add("Forks left out, because the server was still copying them", namesOf(r.Rewound.Unfinished), room/4)

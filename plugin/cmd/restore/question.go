@@ -75,7 +75,7 @@ func (r *replacement) returningData() string {
 		chosen.Snapshot, backups.Contents(backups.OwnerOf(r.view.Object), *chosen.BackupStatus))
 	switch {
 	case r.canGrow():
-		return text + "That backup is continuous, so it also gets all writes until the server stops. To undo writes, use --at."
+		return text + "That backup is continuous, so it keeps saving new writes until the server stops. To undo writes, use --at."
 	case r.replace:
 		text += "All writes after " + live.Timestamp(chosen.Time.Time) + " are left out."
 	default:
