@@ -45,7 +45,7 @@ func (l *legacySettings) see(path []step, token []byte) (skip bool) {
 	usual, isStored := storedDefaults[path[2].key]
 	if number, err := strconv.ParseFloat(string(token), 64); isStored && err == nil && number != usual {
 		l.found = Error(fmt.Sprintf("Chroma 0.x has created this collection, so a change of %s would make Chroma search it with l2 instead of %s. "+
-			"Change a copy instead. To make one: kubectl chroma copy CHROMA CHROMA --collection OLD --to-collection NEW", path[2].key, l.space))
+			"Change a copy instead. To make one: kubectl chroma copy SOURCE TARGET --collection OLD --to-collection NEW", path[2].key, l.space))
 	}
 	return false
 }
