@@ -175,6 +175,10 @@ func TestNewVolumeKeepsLogFromFirstWrite(t *testing.T) {
 				add(t, chroma, collection.ID, first, 500)
 			}
 			found := describe(t, url)
+			if len(found.Tenants) != 1 || found.Tenants[0].Disk < found.VectorSize {
+				t.Fatalf("want one tenant that takes at least the space of its vectors, got %+v", found.Tenants)
+			}
+			disk := found.Tenants[0].Disk // It differs between versions.
 			want := report.Volume{
 				Size: found.Size, Free: found.Free, Room: found.Room, LogSize: found.LogSize, FreePages: found.FreePages,
 				IndexMemory: 5_064_000, HistorySince: found.HistorySince, Compact: found.Compact, Settings: &report.Settings{},
@@ -182,6 +186,7 @@ func TestNewVolumeKeepsLogFromFirstWrite(t *testing.T) {
 				Largest: []report.Collection{
 					{Tenant: "default_tenant", Database: "default_database", Name: "documents", Records: 3000, Memory: 5_064_000},
 				},
+				Tenants:  []report.Tenant{{Name: "default_tenant", Collections: 1, Records: 3000, Memory: 5_064_000, Disk: disk}},
 				Prepared: &v1alpha1.VolumeStatus{State: v1alpha1.VolumeEmpty}, Product: v1alpha1.ProductChroma, Version: version,
 			}
 			if diff := cmp.Diff(want, found); diff != "" || found.Free == 0 || found.LogSize < found.VectorSize || found.HistorySince.IsZero() || found.Compact == nil {

@@ -124,7 +124,7 @@ func TestLossesOfVald(t *testing.T) {
 		t.Errorf("with an unreadable snapshot, want no retention, got %+v", got)
 	}
 	must(t, flip(file))
-	wantLoss(t, export("first", 21, 0), full, "the agent agent-1 lost")
+	wantLoss(t, export("first", 21, 0), full, "agent-1 lost all or almost all vectors")
 	wantLoss(t, export("second", 1, 0), full, "An earlier object")
 	wantBackups(t, secret, 30, 21, 1)
 	message, _ := run(t, secret, "import", valdWith(t, 0), "--folder="+t.TempDir(), "--of=demo")

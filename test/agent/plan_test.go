@@ -78,8 +78,9 @@ func TestImportIntoChromaInUse(t *testing.T) {
 	wantEnd(t, secret, with("--plan", "--snapshot="+files, "--only-missing", "--database=it's", "--secret=keys"), 3,
 		"delete that Chroma and its PVC",
 		"\nkubectl chroma restore "+files+" --of apps/demo --secret keys --name restored-"+files+" --wait -n new\n",
-		"instead: kubectl chroma restore "+files+" --of apps/demo --secret keys --into big --replace -n new",
 		"kubectl chroma copy restored-"+files+` big '--database=it'\''s' --all-tenants --only-missing -n new`)
+	wantEnd(t, secret, with("--plan", "--snapshot="+files, "--secret=keys"), 3,
+		"instead: kubectl chroma restore "+files+" --of apps/demo --secret keys --into big --replace -n new")
 	wantEnd(t, secret, with("--plan"), 0, id)
 	if downloaded, _ := os.ReadDir(filepath.Join(work, "copy")); len(downloaded) > 0 {
 		t.Error("the plan for an empty target downloads the backup")
