@@ -152,7 +152,7 @@ func (c *Client) list(ctx context.Context, kind schema.GroupVersionKind, namespa
 
 // Apply the fields of an object. Without force, a field of another manager is a conflict.
 func (c *Client) Apply(ctx context.Context, object *unstructured.Unstructured, force, dryRun bool) error {
-	return c.write(ctx, "apply", object, func(ctx context.Context, resource dynamic.ResourceInterface) error {
+	return c.write(ctx, "apply", object, dryRun, func(ctx context.Context, resource dynamic.ResourceInterface) error {
 		options := metav1.ApplyOptions{FieldManager: c.applier, Force: force, DryRun: dryRunOf(dryRun)}
 		_, err := resource.Apply(ctx, object.GetName(), object, options)
 		return err
@@ -165,7 +165,7 @@ func (c *Client) Merge(ctx context.Context, object *unstructured.Unstructured, f
 	if err != nil {
 		return fmt.Errorf("cannot encode the change of %s: %w", object.GetName(), err)
 	}
-	return c.write(ctx, "change", object, func(ctx context.Context, resource dynamic.ResourceInterface) error {
+	return c.write(ctx, "change", object, dryRun, func(ctx context.Context, resource dynamic.ResourceInterface) error {
 		_, err := resource.Patch(ctx, object.GetName(), types.MergePatchType, patch, metav1.PatchOptions{FieldManager: Manager, DryRun: dryRunOf(dryRun)})
 		return err
 	})
@@ -181,7 +181,7 @@ func (c *Client) TryPatch(
 	if kind == types.ApplyPatchType {
 		options.Force = new(true)
 	}
-	err = c.write(ctx, "apply", object, func(ctx context.Context, resource dynamic.ResourceInterface) (err error) {
+	err = c.write(ctx, "apply", object, true, func(ctx context.Context, resource dynamic.ResourceInterface) (err error) {
 		result, err = resource.Patch(ctx, object.GetName(), kind, patch, options)
 		return err
 	})
@@ -190,7 +190,7 @@ func (c *Client) TryPatch(
 
 // Create an object.
 func (c *Client) Create(ctx context.Context, object *unstructured.Unstructured, dryRun bool) error {
-	return c.write(ctx, "create", object, func(ctx context.Context, resource dynamic.ResourceInterface) error {
+	return c.write(ctx, "create", object, dryRun, func(ctx context.Context, resource dynamic.ResourceInterface) error {
 		_, err := resource.Create(ctx, object, metav1.CreateOptions{FieldManager: ManifestManager, DryRun: dryRunOf(dryRun)})
 		return err
 	})
@@ -202,16 +202,35 @@ func (c *Client) Delete(ctx context.Context, object *unstructured.Unstructured, 
 	if object.GroupVersionKind() == Job() { // Unlike other kinds, a Job would leave what it owns.
 		options.PropagationPolicy = new(metav1.DeletePropagationBackground)
 	}
-	return c.write(ctx, "delete", object, func(ctx context.Context, resource dynamic.ResourceInterface) error {
+	return c.write(ctx, "delete", object, dryRun, func(ctx context.Context, resource dynamic.ResourceInterface) error {
 		return resource.Delete(ctx, object.GetName(), options)
 	})
 }
 
-func (c *Client) write(ctx context.Context, verb string, object *unstructured.Unstructured, do func(context.Context, dynamic.ResourceInterface) error) error {
+func (c *Client) write(
+	ctx context.Context, verb string, object *unstructured.Unstructured, dryRun bool, do func(context.Context, dynamic.ResourceInterface) error,
+) error {
 	ctx, cancel := c.limited(ctx)
 	defer cancel()
 	kind, namespace := object.GroupVersionKind(), object.GetNamespace()
-	return c.explain(do(ctx, c.resource(kind, namespace)), verb, kind, namespace, object.GetName())
+	err := do(ctx, c.resource(kind, namespace))
+	if errors.Is(err, context.DeadlineExceeded) && !dryRun {
+		return exit.Errorf(exit.TimedOut, "the request to %s %s got no answer within %s, but it may have taken effect. To wait longer, use --request-timeout",
+			verb, describe(kind, namespace, object.GetName()), c.timeout)
+	}
+	return c.explain(err, verb, kind, namespace, object.GetName())
+}
+
+// describe an object, or all objects of a kind if the name is empty.
+func describe(kind schema.GroupVersionKind, namespace, name string) string {
+	what := kind.Kind
+	if name != "" {
+		what += " " + name
+	}
+	if namespace != "" {
+		what += " in namespace " + namespace
+	}
+	return what
 }
 
 func dryRunOf(on bool) []string {
@@ -226,13 +245,7 @@ func (c *Client) explain(err error, verb string, kind schema.GroupVersionKind, n
 	if err == nil {
 		return nil
 	}
-	what := kind.Kind
-	if name != "" {
-		what += " " + name
-	}
-	if namespace != "" {
-		what += " in namespace " + namespace
-	}
+	what := describe(kind, namespace, name)
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
 		return exit.Errorf(exit.TimedOut, "cannot %s %s: no answer within %s. To wait longer, use --request-timeout", verb, what, c.timeout)
