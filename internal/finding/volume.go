@@ -83,10 +83,12 @@ func Volume() []Entry {
 			do("To restore the latest backup on a new volume", "kubectl chroma restore latest --into <name> -n <namespace> --replace").
 				when(AwaitsRestore, HasRepository),
 			advise("The server has started empty, so newer backups lack the data.").
-				then(do("To find the ID for restore --replace", "kubectl chroma backup list <name> -n <namespace>")).when(ServesEmpty, HasRepository),
+				then(do("To find the ID for restore --replace", "kubectl chroma backup list <name> -n <namespace>")).when(ServesEmpty, HasRepository).
+				inGeneral("If a server has already started on the empty volume, the latest backup can lack the data. To find an earlier one"),
 			advise("If the storage still has the old data, connect it again before you write new data.").unless(AwaitsRestore),
 			advise("If the storage still has the old data, connect it again.").
-				then(do("To start without the data instead", "kubectl chroma volume accept <name> -n <namespace> --new")).when(AwaitsRestore)).
+				then(do("To start without the data instead", "kubectl chroma volume accept <name> -n <namespace> --new")).when(AwaitsRestore).
+				inGeneral("To start the server without the old data")).
 			because("The volume may now point to a different folder or disk, for example after a node was reinstalled."),
 		problem(VolumeOutdated, on(DataIntact), "The volume has gone back in time: it lacks writes that the backup <newer> from <time> has. "+
 			"That backup stays, and is still latest.",

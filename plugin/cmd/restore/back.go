@@ -60,8 +60,8 @@ func (o *options) decideBringBack(into *live.View, snapshot string) (change.Acti
 		gets = "the records that it lacks or that differ, and the metadata of their collections"
 		action.Question = fmt.Sprintf("Overwrite what differs in %s? The later changes of those records and that metadata are lost.", name)
 	}
-	action.Explanation = fmt.Sprintf("The temporary Chroma %s gets the data of %s. Then %s keeps serving, and gets %s.",
-		o.name, coverage.Text(o.rewind.at), name, gets)
+	action.Explanation = fmt.Sprintf("First, the data of %s is restored into the temporary Chroma %s. From there, %s gets %s. "+
+		"Its server keeps running.", coverage.Text(o.rewind.at), o.name, name, gets)
 	action.Write = func(ctx context.Context) error { return o.viaTemporary(ctx, into, snapshot) }
 	return action, nil
 }
