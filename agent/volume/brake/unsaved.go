@@ -27,6 +27,7 @@ func Unsaved(ctx context.Context, db sqlite.Reader) (total int64, err error) {
 	if err != nil {
 		return 0, err
 	}
+	// The entries are counted before the join. Otherwise SQLite would copy the schema for each entry, and a schema can have megabytes.
 	err = db.Each(ctx, func(row sqlite.Scanner) error {
 		segment, dimension, element, entries, ids := "", int64(0), int64(0), int64(0), int64(0)
 		err := row.Scan(&segment, &dimension, &element, &entries, &ids)
@@ -35,11 +36,13 @@ func Unsaved(ctx context.Context, db sqlite.Reader) (total int64, err error) {
 		}
 		total += entries*(perDimension*dimension+element) + perIDByte*ids
 		return err
-	}, `SELECT s.id, c.dimension, `+sizeOfElement(settings)+`, count(q.id), coalesce(sum(length(q.id)), 0)
-		FROM collections c CROSS JOIN segments s ON s.collection = c.id AND s.scope = 'VECTOR'
-		LEFT JOIN embeddings_queue q ON q.topic = ? || c.id
-			AND q.seq_id > coalesce((SELECT seq_id FROM max_seq_id WHERE segment_id = s.id), 0)
-		WHERE c.dimension IS NOT NULL GROUP BY s.id`, (&chromadb.Collection{}).Topic())
+	}, `WITH unsaved AS MATERIALIZED (
+			SELECT s.id, s.collection, count(q.id) AS entries, coalesce(sum(length(q.id)), 0) AS ids
+			FROM segments s LEFT JOIN embeddings_queue q ON q.topic = ? || s.collection
+				AND q.seq_id > coalesce((SELECT seq_id FROM max_seq_id WHERE segment_id = s.id), 0)
+			WHERE s.scope = 'VECTOR' GROUP BY s.id)
+		SELECT u.id, c.dimension, `+sizeOfElement(settings)+`, u.entries, u.ids
+		FROM unsaved u CROSS JOIN collections c ON c.id = u.collection WHERE c.dimension IS NOT NULL`, (&chromadb.Collection{}).Topic())
 	return total, err
 }
 
