@@ -38,6 +38,7 @@ func TestValdBackup(t *testing.T) {
 	maps.Copy(saved, from.spread("unindexed", 400))
 
 	t.Log("Two backups")
+	unindexed := from.uncommitted()
 	from.chromaCommand(fine, "backup", "create", "vor/small", "--wait")
 	from.waitFor("BackupReady", "True", "BackupSucceeded")
 	first := from.repositorySize()
@@ -45,8 +46,8 @@ func TestValdBackup(t *testing.T) {
 	if added := from.repositorySize() - first; added > first/20 {
 		t.Errorf("the second backup has added %d bytes to the %d of the first", added, first)
 	}
-	if got := from.uncommitted(); got != 2*400 {
-		t.Errorf("want 400 unindexed vectors with two replicas, got %d", got)
+	if diff := cmp.Diff([]int64{2 * 400, 0}, []int64{unindexed, from.uncommitted()}); diff != "" {
+		t.Errorf("replicas of unindexed vectors before and after the backups: -want, +got:\n%s", diff)
 	}
 
 	t.Log("A backup without an agent")
