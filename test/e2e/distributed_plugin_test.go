@@ -40,8 +40,10 @@ func TestPluginDistributed(t *testing.T) {
 	s.matches(s.chromaCommand(fine, "check", "demo", "--write=false"), `passed +PostgresReady`, `passed +ObjectStorageReady`)
 	s.says(s.chromaCommand(fine, "status", "demo"), "http://rust-frontend-service."+s.namespace+".svc:8000")
 	logs := s.kubectl("logs", "-l", chart.LabelApp+"=sysdb", "--tail=-1")
-	// A server logs the password, which the report below must leave out.
-	s.says(logs, "query-service-memberlist has 2 members", postgresPassword)
+	s.says(logs, "query-service-memberlist has 2 members", "--password=")
+	if strings.Contains(logs, postgresPassword) {
+		t.Errorf("the sysdb logs its flags, and they have the password:\n%s", logs)
+	}
 	if strings.Contains(logs, "NOT_SERVING") {
 		t.Errorf("the log of the sysdb contains the log of the work queue:\n%s", logs)
 	}
