@@ -7657,7 +7657,8 @@ spec:
                           so the kubelet evicts Pods when it fills.'
                         type: boolean
                       restartBuildsIndex:
-                        description: 'RestartBuildsIndex: the volume has grown since.'
+                        description: 'RestartBuildsIndex: the volume has got room
+                          for that index since.'
                         type: boolean
                       restartFreesMemory:
                         description: 'RestartFreesMemory: deleted collections hold

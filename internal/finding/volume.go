@@ -32,7 +32,8 @@ func Volume() []Entry {
 			patch("To enlarge the volume, after which the server restarts by itself", `{"storage":{"size":"<more-space>"}}`),
 			do("If the volume cannot grow, delete other collections. Then", "kubectl chroma restart <name> -n <namespace>")).
 			inGeneral("Some vector indexes must be built again, and do not fit on the volume. Until it is larger, requests to their collections can fail. " +
-				"The agent has removed no data."),
+				"The agent has removed no data.").
+			because("If other files have filled a shared disk, the server restarts by itself when they have given up enough space."),
 		problem(IndexDamaged, on(DataIntact),
 			"The vector indexes of <collections> are damaged, and Chroma's write-ahead log cannot restore them. Chroma still serves the records, "+
 				"documents and metadata, but not all vectors.",

@@ -403,14 +403,27 @@ func TestRepairOnFullVolume(t *testing.T) {
 	}
 
 	must(t, os.RemoveAll(filepath.Dir(indexes[0])))
-	space := unix.Statfs_t{}
-	must(t, unix.Statfs(f.folder, &space), os.WriteFile(filepath.Join(f.folder, "other"), make([]byte, int64(space.Bavail)*space.Bsize-8<<20), 0o600))
+	space, other := unix.Statfs_t{}, filepath.Join(f.folder, "other")
+	must(t, unix.Statfs(f.folder, &space))
+	otherBytes := make([]byte, int64(space.Bavail)*space.Bsize-8<<20)
+	must(t, os.WriteFile(other, otherBytes, 0o600))
 	entries := func() int64 { return f.number(f.folder, `SELECT count(*) FROM embeddings_queue`) }
 	before := entries()
 	status, _ := prepare(t, f.folder, version)
 	if status.Needs == nil || !status.Needs.IndexLacksRoom || !strings.Contains(status.Message, "of free space") || entries() != before {
 		t.Fatalf("want the size of the index, and an unchanged log, got %+v", status)
 	}
+
+	// The other file is gone for a while.
+	f.fixture = f.serve()
+	if needs := f.needs(); !needs.IndexLacksRoom || needs.RestartBuildsIndex {
+		t.Errorf("want no restart without room for the index, got %+v", needs)
+	}
+	must(t, os.Remove(other))
+	f.await("the request for a restart", func() bool { return f.needs().RestartBuildsIndex })
+	f.stop()
+	must(t, os.WriteFile(other, otherBytes, 0o600))
+
 	mountSmall(t, f.folder, int(status.Needs.Size>>20), unix.MS_REMOUNT)
 	f.fixture = f.serve()
 	f.wantKept(f.chroma)

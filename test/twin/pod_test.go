@@ -149,13 +149,18 @@ func (k *kubelet) replace() {
 			for ; ctx.Err() == nil; time.Sleep(backOff) {
 				if container.Name == objects.Container {
 					k.runServer(ctx, container)
-				} else if status := k.runAgent(ctx, container, tmp); status.Restart && ctx.Err() == nil {
+				} else if status := k.runAgent(ctx, container, tmp); asksForNewPod(status) && ctx.Err() == nil {
 					go k.replace() //nolint:contextcheck // The next Pod outlives this one.
 					<-ctx.Done()
 				}
 			}
 		})
 	}
+}
+
+// asksForNewPod says whether the function would replace the Pod after a report.
+func asksForNewPod(status v1alpha1.VolumeStatus) bool {
+	return status.Restart || status.Needs != nil && status.Needs.RestartBuildsIndex
 }
 
 // runAgent until it ends, and return its termination message.

@@ -266,6 +266,7 @@ func (g *Gauge) findDeleted(ctx context.Context, db sqlite.Reader, s state.State
 
 // note the needs in the state, if they have changed.
 func (g *Gauge) note(s state.State, now needs.Observation) error {
+	now.FreeForIndexes = s.FreeForIndexes
 	next := needs.Next(s.Needs, now)
 	if next == s.Needs {
 		return nil

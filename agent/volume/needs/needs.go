@@ -14,6 +14,8 @@ type Observation struct {
 	Disk filesystem.Space
 	// Unsaved is the space that the indexes take at their next save.
 	Unsaved int64
+	// FreeForIndexes is the free space with which a restart builds the indexes that did not fit. 0: all did.
+	FreeForIndexes int64
 	// Full says that the brake refuses additions.
 	Full bool
 	// Memory that the server uses, and its Limit. 0: unknown.
@@ -40,7 +42,8 @@ func Next(last v1alpha1.Needs, now Observation) v1alpha1.Needs {
 		next.Size, next.FileSystem, next.NodeDisk = 0, 0, false
 	}
 	next.Full, next.KilledAt = now.Full, max(last.KilledAt, now.KilledAt)
-	next.RestartBuildsIndex = last.RestartBuildsIndex || last.IndexLacksRoom && !isSameVolume
+	isFreed := now.FreeForIndexes > 0 && int64(now.Disk.Free) >= now.FreeForIndexes // Other files can have filled a shared disk for a while.
+	next.RestartBuildsIndex = last.RestartBuildsIndex || last.IndexLacksRoom && (!isSameVolume || isFreed)
 	next.RestartFreesSpace = now.Full && (last.RestartFreesSpace || now.DeletedSpace > size/20)
 	switch {
 	case sizing.NearLimit(now.Memory, now.Limit):

@@ -44,6 +44,14 @@ func TestNext(t *testing.T) {
 			last: short, now: Observation{Disk: disk(1000, 90), Full: true, DeletedSpace: 200},
 			want: needs{Size: 2000, FileSystem: 1000, Full: true, RestartFreesSpace: true},
 		},
+		"IndexStillLacksRoom": {
+			last: needs{Size: 2000, FileSystem: 1000, IndexLacksRoom: true}, now: Observation{Disk: disk(1000, 200), FreeForIndexes: 250},
+			want: needs{Size: 2000, FileSystem: 1000, IndexLacksRoom: true},
+		},
+		"NeighbourFreesRoomForIndex": {
+			last: needs{Size: 2000, FileSystem: 1000, IndexLacksRoom: true}, now: Observation{Disk: disk(1000, 250), FreeForIndexes: 250},
+			want: needs{Size: 2000, FileSystem: 1000, IndexLacksRoom: true, RestartBuildsIndex: true},
+		},
 		"IndexGetsRoom": {
 			last: needs{Size: 2000, FileSystem: 1000, IndexLacksRoom: true}, now: Observation{Disk: disk(2000, 1500)},
 			want: needs{Size: 2000, FileSystem: 1000, IndexLacksRoom: true, RestartBuildsIndex: true},

@@ -12,20 +12,19 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/needs"
 	"github.com/function-chroma/function-chroma/agent/volume/repair"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
 
-// prepareCapacity sets the brake before the first request, and returns the needs of the next server. lacking is the
+// prepareCapacity sets the brake before the first request, and notes the needs of the next server in its start. lacking is the
 // size of the indexes that did not fit.
-func prepareCapacity(
-	ctx context.Context, db *sqlite.Stopped, options Options, lacking int64,
-) (found v1alpha1.Needs, err error) {
+func prepareCapacity(ctx context.Context, db *sqlite.Stopped, options Options, lacking int64, start *state.Start) error {
 	disk, spaceErr := sqlite.Space(ctx, db)
 	unsaved, unsavedErr := brake.Unsaved(ctx, db)
 	memory, memoryErr := needs.MemoryBeyond(ctx, db, options.MemoryLimit)
 	starts, startsErr := chromadb.Starts(ctx, db)
 	if err := errors.Join(spaceErr, unsavedErr, memoryErr, startsErr); err != nil {
-		return found, err
+		return err
 	}
 	at := brake.Situation{Disk: disk, Unsaved: unsaved, Now: time.Now()}
 	if !brake.IsFarFromFull(disk) {
@@ -33,18 +32,22 @@ func prepareCapacity(
 		at.Unapplied, _ = brake.Unapplied(ctx, db)
 	}
 	budget, full := brake.Plan(at)
-	found = needs.Next(found, needs.Observation{
+	found := needs.Next(v1alpha1.Needs{}, needs.Observation{
 		Disk: disk, Unsaved: unsaved, Full: full, Memory: memory, Limit: options.MemoryLimit,
 	})
 	if lacking > 0 || float64(unsaved) > disk.Free { // The server itself creates small indexes, even for a read.
 		found.IndexLacksRoom, found.FileSystem, found.NodeDisk = true, int64(disk.Size), disk.OfNode
 		found.Size = 2 * max(found.FileSystem, int64(disk.Size-disk.Free)+lacking+unsaved)
+		// What is free now did not suffice. So the limit must be clearly above it, or the server could restart without end.
+		indexes := max(lacking, unsaved)
+		start.FreeForIndexes = max(indexes, int64(disk.Free)) + indexes/10
 	}
+	start.Needs = found
 	if starts == 0 || budget.Until.IsZero() { // Chroma 0.x lacks a table that the brake needs.
-		return found, nil
+		return nil
 	}
 	budget.Starts = 1
-	return found, brake.Write(ctx, db, budget, options.Name)
+	return brake.Write(ctx, db, budget, options.Name)
 }
 
 // NeedsWithoutCheck are those of a volume that could not be prepared. It can be too full even to open the database.

@@ -136,7 +136,7 @@ func prepareData(
 	if checked.finished {
 		_ = watchEdits(ctx, db, edits, next)   // After a failure, the agent's own writes count as edits.
 		_ = watchBatches(ctx, db, edits, next) // The agent beside the server tries again. So it does for the next two.
-		next.Needs, _ = prepareCapacity(ctx, db, options, checked.lacking)
+		_ = prepareCapacity(ctx, db, options, checked.lacking, &next.Start)
 		if last.Needs.Full {
 			_, next.Unshrunk, _ = needs.Shrinkable(ctx, db)
 		}

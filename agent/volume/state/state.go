@@ -87,6 +87,8 @@ type Start struct {
 	Unprotected string `json:"doubt,omitempty"`
 	// Needs of the server for space and memory.
 	Needs v1alpha1.Needs `json:"needs,omitzero"`
+	// FreeForIndexes is the free space with which another start would build the indexes that did not fit. 0: all did.
+	FreeForIndexes int64 `json:"freeForIndexes,omitempty"`
 	// Unshrunk is the size of the deleted vectors that this start has left in the indexes. Another start would too.
 	Unshrunk int64 `json:"unshrunk,omitempty"`
 	// Stall of the running server. Nil: there is none.
