@@ -243,6 +243,8 @@ func TestValdLostNode(t *testing.T) {
 	s.kubectl("label", "nodes", "--all", "namespace=vald", "type=general")
 	s.kubectl("label", "node", cluster.NodeName, "type-") // Vald's strict spread counts cordoned and lost Nodes too.
 	s.change(s.spec)
+	s.admitTest()
+	s.waitAdmitted()
 	s.fill()
 	s.waitSaved()
 	node := s.valdAgents()[0].Spec.NodeName

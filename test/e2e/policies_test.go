@@ -43,6 +43,7 @@ func deniedSingleNode(t *testing.T) {
 		spec["access"], spec["gateway"], spec["backup"] = access, map[string]any{}, yearlyBackup()
 	}))
 	s.apply(manifest("plain", "1.5.9", func(spec map[string]any) { spec["access"] = access }))
+	outside.admit("all", "ingress: [{}]")
 	outside.apply(manifest("open", "1.5.9", func(spec map[string]any) { spec["image"] = vectura }))
 	outside.waitVecturaDB("open")
 	outside.write("open")
@@ -163,13 +164,7 @@ func deniedVald(t *testing.T) {
 	s.kubectl("taint", "nodes", workers, "type=general:NoSchedule") // Jobs need the tolerations of the gateway now.
 
 	s.admitTest()
-	s.poll("an open agent", func() (string, bool) {
-		err := s.call(s.valdAgents()[0], func(ctx context.Context, agent *valdclient.Client) error {
-			_, err := agent.IndexInfo(ctx)
-			return err
-		})
-		return fmt.Sprint(err), err == nil
-	})
+	s.waitAdmitted()
 	saved := s.spread("saved", 20)
 	s.works("backup create vor/small --wait", "20 vectors")
 	s.works("backup list vor/small")
@@ -182,6 +177,20 @@ func deniedVald(t *testing.T) {
 func (s *valdScene) admitTest() {
 	s.Helper()
 	s.admit("test", "ingress: [{from: [{ipBlock: {cidr: 10.89.0.0/16}}]}]")
+}
+
+// waitAdmitted waits until the Node of each agent enforces the policy of admitTest.
+func (s *valdScene) waitAdmitted() {
+	s.Helper()
+	for _, pod := range s.valdAgents() {
+		s.poll("a connection to "+pod.Name, func() (string, bool) {
+			err := s.call(pod, func(ctx context.Context, agent *valdclient.Client) error {
+				_, err := agent.IndexInfo(ctx)
+				return err
+			})
+			return fmt.Sprint(err), err == nil
+		})
+	}
 }
 
 func (s *scene) denyByDefault() {
@@ -289,7 +298,7 @@ spec:
   containers:
     - name: store
       image: docker.io/test/store:v1
-      args: ["--port=:7070", --access=%s, --secret=%s, --quiet, posix, --sidecar=/metadata, /buckets]
+      args: ["--port=:7070", --access=%s, --secret=%s, --quiet, posix, --object-lock-mode=local, --sidecar=/metadata, /buckets]
       readinessProbe: {tcpSocket: {port: 7070}, periodSeconds: 1}
       volumeMounts:
         - {name: data, mountPath: /metadata, subPath: metadata}

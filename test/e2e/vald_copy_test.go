@@ -92,7 +92,7 @@ func TestValdBlueGreen(t *testing.T) {
 const transferPods = "{matchLabels: {app.kubernetes.io/component: transfer}}"
 
 // admit adds a NetworkPolicy for all Pods.
-func (s *valdScene) admit(name, rules string) {
+func (s *scene) admit(name, rules string) {
 	s.Helper()
 	s.must(s.applyText(s.Context(), fmt.Appendf(nil, `apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
