@@ -29,7 +29,7 @@ func TestStoredKeys(t *testing.T) {
 		"host": {"boot": "a", "pvc": "1"}, "keepLog": true, "tuning": "Standard", "firstStart": 2, "reportedStart": 3,
 		"prepared": {"state": "Intact"}, "doubt": "doubt",
 		"stall": {"collections": ["docs"], "restart": true, "torn": true}, "changed": true, "synced": "digest", "leftWAL": true,
-		"needs": {"size": 400, "fileSystem": 200, "full": true}, "unshrunk": 5
+		"needs": {"size": 400, "fileSystem": 200, "full": true}, "freeForIndexes": 6, "unshrunk": 5
 	}`
 	full, folder := fullState(), t.TempDir()
 	for part, fields := range reflect.ValueOf(full).Fields() {

@@ -59,7 +59,7 @@ func fullState() State {
 		Host: Host{Boot: "a", PVC: "1"}, KeepLog: true, Tuning: v1alpha1.TuningStandard, FirstStart: 2,
 		ReportedStart: 3, Prepared: &v1alpha1.VolumeStatus{State: v1alpha1.VolumeIntact},
 		Unprotected: "doubt", Stall: &Stall{Collections: []string{"docs"}, Restart: true, Torn: true}, Changed: true, Synced: "digest", LeftWAL: true,
-		Needs: v1alpha1.Needs{Size: 400, FileSystem: 200, Full: true}, Unshrunk: 5,
+		Needs: v1alpha1.Needs{Size: 400, FileSystem: 200, Full: true}, FreeForIndexes: 6, Unshrunk: 5,
 	}
 }
 
