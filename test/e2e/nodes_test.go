@@ -243,7 +243,7 @@ func TestValdLostNode(t *testing.T) {
 	s.kubectl("label", "nodes", "--all", "namespace=vald", "type=general")
 	s.kubectl("label", "node", cluster.NodeName, "type-") // Vald's strict spread counts cordoned and lost Nodes too.
 	s.change(s.spec)
-	s.admitTest()
+	s.admit("all", "ingress: [{}]") // The test connects from another Node, and its policy replaces the default one.
 	s.waitAdmitted()
 	s.fill()
 	s.waitSaved()

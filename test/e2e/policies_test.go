@@ -179,7 +179,7 @@ func (s *valdScene) admitTest() {
 	s.admit("test", "ingress: [{from: [{ipBlock: {cidr: 10.89.0.0/16}}]}]")
 }
 
-// waitAdmitted waits until the Node of each agent enforces the policy of admitTest.
+// waitAdmitted waits until the Node of each agent enforces a policy that admits the test.
 func (s *valdScene) waitAdmitted() {
 	s.Helper()
 	for _, pod := range s.valdAgents() {
