@@ -7649,8 +7649,8 @@ spec:
                           so the kubelet evicts Pods when it fills.'
                         type: boolean
                       restartBuildsIndex:
-                        description: 'RestartBuildsIndex: the volume has got room
-                          for that index since.'
+                        description: 'RestartBuildsIndex: the volume now has room
+                          for that index.'
                         type: boolean
                       restartFreesMemory:
                         description: 'RestartFreesMemory: deleted collections hold

@@ -28,10 +28,10 @@ func Volume() []Entry {
 			inGeneral("The vector indexes of some collections are damaged, and the memory limit is too small to build them again. " +
 				"Until you raise the limit, requests to these collections fail. No record is lost."),
 		problem(IndexLacksRoom, on(DataIntact), "The vector indexes of <collections> must be built again, and do not fit on the volume. "+
-			"Until it is larger, requests to these collections can fail. The agent has removed no data.",
+			"Until it has room, requests to these collections can fail. The agent has removed no data.",
 			patch("To enlarge the volume, after which the server restarts by itself", `{"storage":{"size":"<more-space>"}}`),
 			do("If the volume cannot grow, delete other collections. Then", "kubectl chroma restart <name> -n <namespace>")).
-			inGeneral("Some vector indexes must be built again, and do not fit on the volume. Until it is larger, requests to their collections can fail. " +
+			inGeneral("Some vector indexes must be built again, and do not fit on the volume. Until it has room, requests to their collections can fail. " +
 				"The agent has removed no data.").
 			because("If other files have filled a shared disk, the server restarts by itself when they have given up enough space."),
 		problem(IndexDamaged, on(DataIntact),

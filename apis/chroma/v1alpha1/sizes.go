@@ -73,7 +73,7 @@ type Needs struct {
 	// IndexLacksRoom: an index was not built, because it does not fit on the volume.
 	// +optional
 	IndexLacksRoom bool `json:"indexLacksRoom,omitempty"`
-	// RestartBuildsIndex: the volume has got room for that index since.
+	// RestartBuildsIndex: the volume now has room for that index.
 	// +optional
 	RestartBuildsIndex bool `json:"restartBuildsIndex,omitempty"`
 	// Memory that the server uses, or will use for its indexes. It is set only above 80 % of the limit, or if the limit is only seconds away.
